@@ -60,7 +60,8 @@ final class EventWords {
     /** Describes the start of a broker. A new one has no replica yet, and is not coming back. */
     private String broker(int id) {
         if (step.before().broker(id) == null) {
-            return "broker " + id + " registers for the first time (epoch " + step.raw().index() + ")";
+            return "broker " + id + " registers for the first time (epoch "
+                    + step.raw().index() + ")";
         }
         return step.before().partitionsOf(id).isEmpty() ? reason().replace(" is back: ", " is ready: ") : reason();
     }
