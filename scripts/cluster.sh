@@ -27,8 +27,8 @@
 #                     has a new disk: formats its empty directory first, and makes a controller a member of the quorum
 #   stop N [--force]  stops a node like down, but only if it is safe to stop; --force stops it in any case
 #   restart N [--force]  stops a node like stop, and starts it again
-#   safe-to-stop N [--json]  exit status 0 only if, without the node, every partition still has a leader that accepts
-#                     acks=all, and the controllers still have a majority; shows the affected partitions
+#   safe-to-stop N... [--json]  exit status 0 only if, without these nodes, every partition still has a leader that
+#                     accepts acks=all, and the controllers still have a majority; shows the affected partitions
 #   roll [--only brokers|controllers] [--timeout S] [N...]  restarts all nodes, or the nodes N, one at a time and the
 #                     active controller last. Stops at a node that is not safe to stop, or if the cluster is not healthy
 #                     again within S seconds (60). Exit status 1 if a node was not restarted
@@ -43,11 +43,13 @@
 #                     lost or empty. Repeat the command if it was interrupted
 #   quorum transfer [N]  makes N, or the member with the longest log, the active controller
 #   logs N [-f]       the last lines of a node's log; -f follows it
+#   copy-log N TOPIC PARTITION DIR  copies the files of a partition from broker N to DIR/TOPIC-PARTITION on this machine
 #   run N             one node of this machine in the foreground, for a service manager
 #   unit N            prints a systemd unit for a node of this machine (docs/OPERATIONS.md)
 #   bootstrap         prints the brokers' addresses, for --bootstrap-server
 #   controllers       prints the controllers, as in controller.quorum.voters
 #   brokers           prints the brokers in the same way
+#   nodes             prints a line for each node: id, role, host, state of its process, and rack if it has one
 #   rpc               prints the transport of the quorum, grpc or netty
 #   cluster-id        prints the cluster's id
 #   directory N       prints where a node keeps its data
@@ -937,13 +939,41 @@ status() {
   ask_all "$@"
 }
 
+nodes() {
+  local id
+  ask_nodes || true
+  [[ $dry_run == no ]] || return 0
+  for id in "${ids[@]}"; do
+    echo "$id ${role[$id]} ${host[$id]} ${state[$id]} $(property_of "$id" broker.rack '')"
+  done
+}
+
+# Copies the folder $2 of node $1 into the folder $3.
+copy_log() {
+  local pack
+  [[ ! -e $3/$2 ]] || die "$3/$2 exists already: remove it, or name another folder"
+  ask_nodes "$1" || exit 1
+  # Status 1 of tar means that a file grew while it was read, as the log of a running broker does.
+  pack="$(quoted tar -cf - -C "${path[$1]}" -- "$2") || test \$? -eq 1"
+  if [[ $dry_run == yes ]]; then
+    if is_here "$1"; then echo "$pack"; else over_ssh "${host[$1]}" "$pack"; fi
+    return
+  fi
+  mkdir -p "$3"
+  if is_here "$1"; then sh -c "$pack"; else over_ssh "${host[$1]}" "$pack"; fi | tar -xf - -C "$3" \
+    || die "cannot copy $2 from node $1"
+  echo "copied $2 of node $1 to $3/$2"
+}
+
 # Names the cluster of this command, unless the script that called this one has done so (TIDEMARK_NAMED).
 name_cluster() {
   local line
   [[ -z ${TIDEMARK_NAMED:-} ]] || return 0
   line=$(cluster_line "$inventory" "$data")
   case $command in
-    run | unit | logs | bootstrap | controllers | brokers | rpc | cluster-id | directory | health-address) echo "$line" >&2 ;;
+    run | unit | logs | bootstrap | controllers | brokers | nodes | rpc | cluster-id | directory | health-address)
+      echo "$line" >&2
+      ;;
     *) if [[ -n ${GIVEN[--json]:-} || $dry_run == yes ]]; then echo "$line" >&2; else echo "$line"; fi ;;
   esac
 }
@@ -1007,7 +1037,7 @@ case $command in
   health) health "$@" ;;
   wait-healthy) health --wait "${GIVEN[--timeout]:-60}" ${GIVEN[--json]:+--json} ;;
   why) why "$@" ;;
-  safe-to-stop) safe_to_stop "${WORDS[0]}" ${GIVEN[--json]:+--json} ;;
+  safe-to-stop) safe_to_stop "$(IFS=, && echo "${WORDS[*]}")" ${GIVEN[--json]:+--json} ;;
   roll) roll ;;
   start) if [[ -n ${GIVEN[--new]:-} ]]; then start_new "${WORDS[0]}"; else start_where_they_are "${WORDS[0]}"; fi ;;
   stop) stop "${WORDS[0]}" stop ;;
@@ -1025,6 +1055,8 @@ case $command in
   bootstrap) bootstrap ;;
   controllers) controllers ;;
   brokers) nodes_with_role broker ;;
+  nodes) nodes ;;
+  copy-log) copy_log "$1" "$2-$3" "$4" ;;
   rpc) rpc ;;
   quorum) quorum "$@" ;;
   cluster-id) require_formatted; cluster_id ;;

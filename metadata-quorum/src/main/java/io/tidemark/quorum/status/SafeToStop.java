@@ -7,10 +7,12 @@ import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.quorum.ratis.QuorumAdmin;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Tells whether a node can be stopped while every partition keeps a leader and accepts appends with acks=all, and the
@@ -60,7 +62,21 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
         return new SafeToStop(List.of(reason), List.of(), List.of(), 0);
     }
 
-    static SafeToStop broker(ClusterStatus status, int broker) {
+    /** Returns the answer for the nodes of both answers together. */
+    SafeToStop and(SafeToStop other) {
+        return new SafeToStop(
+                both(reasons, other.reasons),
+                both(partitions, other.partitions),
+                both(notes, other.notes),
+                Math.max(all, other.all));
+    }
+
+    private static <T> List<T> both(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    /** Returns the answer for brokers that would be down at the same time. */
+    static SafeToStop brokers(ClusterStatus status, List<Integer> brokers) {
         List<String> reasons = new ArrayList<>();
         if (status.image() == null) {
             return unknown("no controller answers, so it is unknown which partitions the broker has");
@@ -70,18 +86,23 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
         }
         Set<Integer> there = there(status);
         List<Answer> answers = status.partitions().stream()
-                .filter(partition -> partition.state().replicas().contains(broker))
-                .map(partition -> answer(partition, broker, serving(status, partition, there)))
+                .filter(partition -> includesAny(partition.state().replicas(), brokers))
+                .map(partition -> answer(partition, brokers, serving(status, partition, there)))
                 .toList();
-        BrokerState state = status.image().broker(broker);
-        String note = state == null
-                ? "broker " + broker + " is not registered"
-                : state.active() ? "" : "broker " + broker + " is " + (state.fenced() ? "fenced" : "shutting down");
-        return new SafeToStop(
-                reasons,
-                answers,
-                note.isEmpty() ? List.of() : List.of(note),
-                status.partitions().size());
+        List<String> notes = new ArrayList<>();
+        for (int broker : brokers) {
+            BrokerState state = status.image().broker(broker);
+            if (state == null) {
+                notes.add("broker " + broker + " is not registered");
+            } else if (!state.active()) {
+                notes.add("broker " + broker + " is " + (state.fenced() ? "fenced" : "shutting down"));
+            }
+        }
+        return new SafeToStop(reasons, answers, notes, status.partitions().size());
+    }
+
+    private static boolean includesAny(List<Integer> replicas, List<Integer> brokers) {
+        return !Collections.disjoint(replicas, brokers);
     }
 
     /** Returns the active brokers. If nodes were asked, only those count that answered everything. */
@@ -105,58 +126,62 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
         return serving;
     }
 
-    private static Answer answer(Partition partition, int broker, Set<Integer> there) {
+    private static Answer answer(Partition partition, List<Integer> brokers, Set<Integer> there) {
         PartitionState state = partition.state();
         List<Integer> left = state.isr().stream()
-                .filter(id -> id != broker && there.contains(id))
+                .filter(id -> !brokers.contains(id) && there.contains(id))
                 .toList();
-        String offline = whyOffline(state, broker, left, there);
+        String offline = whyOffline(state, brokers, left, there);
         return new Answer(
-                partition, left, !offline.isEmpty(), offline.isEmpty() ? whyRefusing(state, broker, left) : offline);
+                partition, left, !offline.isEmpty(), offline.isEmpty() ? whyRefusing(state, brokers, left) : offline);
     }
 
     /** Returns why the partition would have no working leader; empty if it would have one, or needs other brokers. */
-    private static String whyOffline(PartitionState state, int broker, List<Integer> left, Set<Integer> there) {
+    private static String whyOffline(
+            PartitionState state, List<Integer> brokers, List<Integer> left, Set<Integer> there) {
         if (!state.hasLeader()) {
-            return mayLead(state, broker) ? "there is no leader, and the election may need this broker" : "";
+            return mayLead(state, brokers) ? "there is no leader, and the election may need this broker" : "";
         }
         if (left.isEmpty()) {
             return state.replicas().size() == 1
                     ? "there is no other replica"
-                    : state.isr().contains(broker)
+                    : includesAny(state.isr(), brokers)
                             ? "no other replica is live and in sync"
                             : "no in-sync replica is live";
         }
-        return state.leader() != broker && !there.contains(state.leader())
+        return !brokers.contains(state.leader()) && !there.contains(state.leader())
                 ? "its leader, broker " + state.leader() + ", is down or has the partition out of service"
                 : "";
     }
 
     /** Returns why the partition would refuse writes with acks=all; empty if it would accept them. */
-    private static String whyRefusing(PartitionState state, int broker, List<Integer> left) {
+    private static String whyRefusing(PartitionState state, List<Integer> brokers, List<Integer> left) {
         if (!state.hasLeader() || left.size() >= state.minIsr()) {
             return "";
         }
-        return state.isr().contains(broker)
+        return includesAny(state.isr(), brokers)
                 ? "only " + left + " would remain in sync, and the min ISR is " + state.minIsr()
                 : "only " + left + " are live and in sync, the min ISR is " + state.minIsr()
                         + ", and this broker must first return to the ISR";
     }
 
-    /** True if the election may need that broker: to be elected, or for its report of its log (B1). */
-    private static boolean mayLead(PartitionState state, int broker) {
-        return state.isr().contains(broker)
-                || state.elr().contains(broker)
-                || state.lastKnownElr().contains(broker);
+    /** True if the election may need one of the brokers: to be elected, or for its report of its log (B1). */
+    private static boolean mayLead(PartitionState state, List<Integer> brokers) {
+        return includesAny(state.isr(), brokers)
+                || includesAny(state.elr(), brokers)
+                || includesAny(state.lastKnownElr(), brokers);
     }
 
-    static SafeToStop controller(MembersAnswer members, int controller) {
-        if (members.voters().stream().noneMatch(member -> member.id() == controller)) {
-            return new SafeToStop(
-                    List.of(), List.of(), List.of("controller " + controller + " is not a member of the quorum"), 0);
+    /** Returns the answer for controllers that would be down at the same time. */
+    static SafeToStop controllers(MembersAnswer members, List<Integer> controllers) {
+        if (members.voters().stream().noneMatch(member -> controllers.contains(member.id()))) {
+            List<String> notes = controllers.stream()
+                    .map(controller -> "controller " + controller + " is not a member of the quorum")
+                    .toList();
+            return new SafeToStop(List.of(), List.of(), notes, 0);
         }
         List<Member> left = members.voters().stream()
-                .filter(member -> member.id() != controller && QuorumAdmin.isThere(members, member))
+                .filter(member -> !controllers.contains(member.id()) && QuorumAdmin.isThere(members, member))
                 .toList();
         List<String> reasons = new ArrayList<>();
         if (members.changing()) {
@@ -171,8 +196,9 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
         return new SafeToStop(
                 reasons,
                 List.of(),
-                controller == members.leaderId()
-                        ? List.of("controller " + controller + " is the active controller: another one takes over")
+                controllers.contains(members.leaderId())
+                        ? List.of("controller " + members.leaderId()
+                                + " is the active controller: another one takes over")
                         : List.of(),
                 0);
     }

@@ -17,8 +17,10 @@ final class SafeToStopText {
 
     private SafeToStopText() {}
 
-    static void print(PrintStream out, int node, SafeToStop answer) {
-        out.println("node " + node + (answer.safe() ? " is safe to stop" : " is NOT safe to stop") + effect(answer));
+    static void print(PrintStream out, List<Integer> nodes, SafeToStop answer) {
+        String ids = nodes.stream().map(String::valueOf).collect(Collectors.joining(", "));
+        String subject = nodes.size() == 1 ? "node " + ids + " is" : "nodes " + ids + " together are";
+        out.println(subject + (answer.safe() ? " safe to stop" : " NOT safe to stop") + effect(answer, nodes.size()));
         answer.reasons().forEach(out::println);
         answer.notes().forEach(note -> out.println("note: " + note));
         List<Answer> rows = answer.against();
@@ -29,12 +31,12 @@ final class SafeToStopText {
     }
 
     /** Says what clients would notice. */
-    private static String effect(SafeToStop answer) {
+    private static String effect(SafeToStop answer, int nodes) {
         if (answer.partitions().isEmpty()) {
             return "";
         }
         if (answer.against().isEmpty()) {
-            return ": all its partitions stay available";
+            return ": all " + (nodes == 1 ? "its" : "their") + " partitions stay available";
         }
         long offline = answer.against().stream().filter(Answer::offline).count();
         return ": "
@@ -54,9 +56,10 @@ final class SafeToStopText {
                 + PartitionText.inSync(row.partition().state()) + ", left " + row.left() + ": " + row.reason();
     }
 
-    static String json(int node, SafeToStop answer) {
+    static String json(List<Integer> nodes, SafeToStop answer) {
         Map<String, Object> root = new LinkedHashMap<>();
-        root.put("node", node);
+        root.put("node", nodes.get(0));
+        root.put("nodes", nodes);
         root.put("safe", answer.safe());
         root.put("reasons", answer.reasons());
         root.put("notes", answer.notes());

@@ -83,8 +83,9 @@ public final class StatusMain implements Callable<Integer> {
     @Option(
             names = "--safe-to-stop",
             paramLabel = "ID",
-            description = "only show whether this node can be stopped, and the reasons against it")
-    private Integer toStop;
+            split = ",",
+            description = "only show whether these nodes can be stopped together, and the reasons against it")
+    private List<Integer> toStop;
 
     @Option(
             names = "--roll-order",
@@ -183,9 +184,17 @@ public final class StatusMain implements Callable<Integer> {
     }
 
     private int safeToStop() throws InterruptedException {
-        SafeToStop answer = voters().stream().anyMatch(voter -> voter.id() == toStop)
-                ? controllerToStop()
-                : SafeToStop.broker(look(StatusProbe.TIMEOUT_MS), toStop);
+        List<Integer> voters =
+                voters().stream().map(QuorumVoter::id).filter(toStop::contains).toList();
+        List<Integer> brokers =
+                toStop.stream().filter(id -> !voters.contains(id)).toList();
+        SafeToStop answer = new SafeToStop(List.of(), List.of(), List.of(), 0);
+        if (!voters.isEmpty()) {
+            answer = answer.and(controllersToStop(voters));
+        }
+        if (!brokers.isEmpty()) {
+            answer = answer.and(SafeToStop.brokers(look(StatusProbe.TIMEOUT_MS), brokers));
+        }
         if (json) {
             out.println(SafeToStopText.json(toStop, answer));
         } else {
@@ -194,9 +203,9 @@ public final class StatusMain implements Callable<Integer> {
         return answer.safe() ? 0 : 1;
     }
 
-    private SafeToStop controllerToStop() {
+    private SafeToStop controllersToStop(List<Integer> ids) {
         try (QuorumAdmin quorum = new QuorumAdmin(voters(), clusterId, transport(), StatusProbe.TIMEOUT_MS)) {
-            return SafeToStop.controller(quorum.membersHeardFrom(), toStop);
+            return SafeToStop.controllers(quorum.membersHeardFrom(), ids);
         } catch (IOException e) {
             return SafeToStop.unknown(e.getMessage());
         }

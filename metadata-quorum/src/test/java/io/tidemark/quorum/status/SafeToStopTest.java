@@ -95,7 +95,7 @@ class SafeToStopTest {
                 Floor.NONE,
                 List.of(),
                 minIsr);
-        SafeToStop answer = SafeToStop.broker(status(101, ids(gone), ids(silent), state), 2);
+        SafeToStop answer = SafeToStop.brokers(status(101, ids(gone), ids(silent), state), List.of(2));
         assertThat(answer.reasons()).isEmpty();
         assertThat(answer.partitions()).hasSize(1);
         assertThat(answer.safe()).isEqualTo(reason == null);
@@ -111,11 +111,11 @@ class SafeToStopTest {
         ClusterStatus status = status(101, List.of(), List.of(), state);
         ClusterStatus failed = new ClusterStatus(
                 status.controllers(), status.leaderId(), status.image(), status.partitions(), List.of(stuck));
-        assertThat(SafeToStop.broker(failed, 2).against())
+        assertThat(SafeToStop.brokers(failed, List.of(2)).against())
                 .singleElement()
                 .extracting(SafeToStop.Answer::reason)
                 .isEqualTo("its leader, broker 1, is down or has the partition out of service");
-        assertThat(SafeToStop.broker(failed, 1).safe()).isTrue();
+        assertThat(SafeToStop.brokers(failed, List.of(1)).safe()).isTrue();
     }
 
     /** The only other member of the ISR accepts no appends, although its broker says that it is ready. */
@@ -124,16 +124,16 @@ class SafeToStopTest {
         PartitionState state =
                 PartitionState.created(new PartitionId(new TopicId(1, 1), 0), List.of(1, 2), List.of(1, 2), 1);
         ClusterStatus status = status(101, List.of(), List.of(), state);
-        assertThat(SafeToStop.broker(status, 2).safe()).isTrue();
+        assertThat(SafeToStop.brokers(status, List.of(2)).safe()).isTrue();
         NodeAnswer failing = new NodeAnswer(
                 1, "h:1", true, true, "", List.of(), List.of("orders-0: out of service: why"), List.of());
         ClusterStatus failed = new ClusterStatus(
                 status.controllers(), status.leaderId(), status.image(), status.partitions(), List.of(failing));
-        assertThat(SafeToStop.broker(failed, 2).against())
+        assertThat(SafeToStop.brokers(failed, List.of(2)).against())
                 .singleElement()
                 .extracting(SafeToStop.Answer::reason)
                 .isEqualTo("no other replica is live and in sync");
-        assertThat(SafeToStop.broker(failed, 1).safe())
+        assertThat(SafeToStop.brokers(failed, List.of(1)).safe())
                 .as("its own restart is the remedy")
                 .isTrue();
     }
@@ -142,17 +142,18 @@ class SafeToStopTest {
     void partitionsOfOtherBrokersDoNotCount() {
         PartitionState elsewhere =
                 PartitionState.created(new PartitionId(new TopicId(1, 1), 0), List.of(1), List.of(1), 1);
-        SafeToStop answer = SafeToStop.broker(status(101, List.of(), List.of(), elsewhere), 2);
+        SafeToStop answer = SafeToStop.brokers(status(101, List.of(), List.of(), elsewhere), List.of(2));
         assertThat(answer.safe()).isTrue();
         assertThat(answer.partitions()).isEmpty();
     }
 
     @Test
     void withoutAnActiveControllerNoStopIsSafe() {
-        SafeToStop answer = SafeToStop.broker(status(-1, List.of(), List.of()), 2);
+        SafeToStop answer = SafeToStop.brokers(status(-1, List.of(), List.of()), List.of(2));
         assertThat(answer.safe()).isFalse();
         assertThat(answer.reasons()).singleElement().asString().contains("no active controller");
-        assertThat(SafeToStop.broker(ClusterStatus.of(List.of()), 2).safe()).isFalse();
+        assertThat(SafeToStop.brokers(ClusterStatus.of(List.of()), List.of(2)).safe())
+                .isFalse();
     }
 
     /** Can controller 102 be stopped, while 101 is the active one? */
@@ -167,7 +168,7 @@ class SafeToStopTest {
         "it is no member, 101 103, 104, true"
     })
     void controllerIsSafeToStopIfAMajorityRemains(String name, String there, String away, boolean safe) {
-        assertThat(SafeToStop.controller(members(ids(there), ids(away), false), 102)
+        assertThat(SafeToStop.controllers(members(ids(there), ids(away), false), List.of(102))
                         .safe())
                 .isEqualTo(safe);
     }
@@ -175,8 +176,8 @@ class SafeToStopTest {
     @Test
     void laggingMemberOrPendingChangeMakesAStopUnsafe() {
         MembersAnswer behind = members(List.of(101, 102), List.of(), false, new Member(103, "h:1", 5, 100_000, 0));
-        assertThat(SafeToStop.controller(behind, 102).safe()).isFalse();
-        assertThat(SafeToStop.controller(members(List.of(101, 102, 103), List.of(), true), 102)
+        assertThat(SafeToStop.controllers(behind, List.of(102)).safe()).isFalse();
+        assertThat(SafeToStop.controllers(members(List.of(101, 102, 103), List.of(), true), List.of(102))
                         .reasons())
                 .singleElement()
                 .asString()
@@ -185,7 +186,7 @@ class SafeToStopTest {
 
     @Test
     void stopOfTheActiveControllerIsNoted() {
-        SafeToStop answer = SafeToStop.controller(members(List.of(101, 102, 103), List.of(), false), 101);
+        SafeToStop answer = SafeToStop.controllers(members(List.of(101, 102, 103), List.of(), false), List.of(101));
         assertThat(answer.safe()).isTrue();
         assertThat(answer.notes()).singleElement().asString().contains("is the active controller");
     }
@@ -195,7 +196,7 @@ class SafeToStopTest {
         PartitionState[] states = IntStream.range(0, 30)
                 .mapToObj(i -> partition(i, i == 0 ? List.of(2) : i < 26 ? List.of(1, 2) : List.of(1, 3)))
                 .toArray(PartitionState[]::new);
-        SafeToStop answer = SafeToStop.broker(status(101, List.of(), List.of(), states), 2);
+        SafeToStop answer = SafeToStop.brokers(status(101, List.of(), List.of(), states), List.of(2));
         List<String> lines = text(answer);
         assertThat(lines.get(0))
                 .isEqualTo("node 2 is NOT safe to stop: 1 of 30 partitions would have no leader,"
@@ -203,8 +204,10 @@ class SafeToStopTest {
         assertThat(lines.get(1))
                 .isEqualTo("  orders-0: ISR [2], ELR [], min ISR 2, left []: there is no other replica");
         assertThat(lines).hasSize(22).last().asString().contains("6 more");
-        assertThat(SafeToStopText.json(2, answer)).contains("\"safe\":false", "\"partition\":25", "\"left\":[1]");
-        assertThat(text(SafeToStop.broker(status(101, List.of(), List.of(), partition(0, List.of(1, 2, 3))), 2)))
+        assertThat(SafeToStopText.json(List.of(2), answer))
+                .contains("\"safe\":false", "\"partition\":25", "\"left\":[1]");
+        assertThat(text(SafeToStop.brokers(
+                        status(101, List.of(), List.of(), partition(0, List.of(1, 2, 3))), List.of(2))))
                 .containsExactly("node 2 is safe to stop: all its partitions stay available");
     }
 
@@ -228,7 +231,7 @@ class SafeToStopTest {
 
     private static List<String> text(SafeToStop answer) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        SafeToStopText.print(new PrintStream(bytes, true, StandardCharsets.UTF_8), 2, answer);
+        SafeToStopText.print(new PrintStream(bytes, true, StandardCharsets.UTF_8), List.of(2), answer);
         return bytes.toString(StandardCharsets.UTF_8).lines().toList();
     }
 
@@ -273,5 +276,22 @@ class SafeToStopTest {
                 .flatMap(members -> members)
                 .toList();
         return new MembersAnswer(101, 1, 10, 10, voters, changing, List.of(), Recovery.NONE, 2);
+    }
+
+    @Test
+    void nodesThatAreSafeAloneMayNotBeSafeTogether() {
+        ClusterStatus status = status(101, List.of(), List.of(), partition(0, List.of(1, 2, 3)));
+        MembersAnswer members = members(List.of(101, 102, 103), List.of(), false);
+        SafeToStop oneBroker = SafeToStop.brokers(status, List.of(1));
+
+        assertThat(oneBroker.and(SafeToStop.controllers(members, List.of(101))).safe())
+                .isTrue();
+        assertThat(oneBroker
+                        .and(SafeToStop.controllers(members, List.of(101, 102)))
+                        .safe())
+                .isFalse();
+        assertThat(text(SafeToStop.brokers(status, List.of(1, 2)))).anyMatch(line -> line.endsWith("1 of 1 partitions would refuse acks=all"));
+        assertThat(text(SafeToStop.brokers(status, List.of(1, 2, 3))))
+                .anyMatch(line -> line.endsWith("1 of 1 partitions would have no leader"));
     }
 }
