@@ -1,5 +1,5 @@
 # Reads the commands of a script from the help text at its head, to check arguments and to explain one command; to be
-# sourced by cluster.sh.
+# sourced.
 #
 # A line that begins with a command describes its arguments, such as "start N [--new]", and two blanks end them.
 # shellcheck shell=bash disable=SC2154
@@ -53,11 +53,16 @@ nearest() {
     END { if (found != "") print found }'
 }
 
+# Prints the end of a message that suggests the one of "${@:2}" that is similar to $1; nothing if none is.
+did_you_mean() {
+  local similar
+  similar=$(printf '%s\n' "${@:2}" | nearest "$1")
+  echo "${similar:+; did you mean $similar?}"
+}
+
 # Ends the script, because there is no command $1, and names a similar one.
 unknown_command() {
-  local similar
-  similar=$(synopses | sed -E 's/ [^a-z].*//' | nearest "$1")
-  die "unknown command $1${similar:+; did you mean $similar?} ($0 --help lists all)"
+  die "unknown command $1$(did_you_mean "$1" "$(synopses | sed -E 's/ [^a-z].*//')") ($0 --help lists all)"
 }
 
 # Checks the arguments "${@:2}" of the command $1, and stores them in GIVEN and WORDS.

@@ -14,10 +14,12 @@
 #   --target kafka-equal  the same, with the session (2.5 s) and the memory options of Tidemark's nodes
 #   --data DIR       where the cluster's directory is created, and removed afterwards (a temporary directory)
 #   --keep           keeps the cluster's directory, with the nodes' logs
-#   --cluster-id ID --inventory FILE [--cluster-data DIR]
-#                    uses a running cluster, all of it on this machine, instead of starting one. The id confirms that
-#                    you mean this cluster. The drill undoes its faults, deletes its topics and groups, and changes no
-#                    disk
+#   --runs N         runs each drill N times, to see whether all runs end alike; the reports of run K go to DIR/run-K
+#   --cluster-id ID [--inventory FILE] [--cluster-data DIR] [--force]
+#                    uses a running cluster instead of starting one, on this machine or over ssh. The inventory is found
+#                    as by cluster.sh (TIDEMARK_INVENTORY); the id confirms that you mean this cluster. The drill is
+#                    refused if safe-to-stop says no for one of its steps, unless you give --force. It undoes its
+#                    faults, deletes its topics and groups, and changes no disk
 #
 # A drill starts its own cluster in its own directory. It refuses steps that would destroy what it must keep: a majority
 # of the controllers, a replica in the ISR or ELR of each partition, and their data. When a drill ends, also with
@@ -29,22 +31,29 @@
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
+# shellcheck source-path=SCRIPTDIR source=commands.sh
+source "$(dirname "$0")/commands.sh"
 
 DRILLS=$ROOT/config/drills
 report=$ROOT/target/drills
 parent=${TMPDIR:-/tmp}
 target=tidemark
 keep=no
+runs=1
+cluster_id=
+inventory=
+cluster_data=
+force=
 taken=()
 usage_error() { echo "drill.sh: $* (--help explains)" >&2; exit 2; }
 case ${1:-} in
   "") usage >&2; exit 2 ;;
   -h | --help) usage; exit 0 ;;
   list | run | all) command=$1; shift ;;
-  *) usage_error "unknown command $1" ;;
+  *) usage_error "unknown command $1$(did_you_mean "$1" list run all)" ;;
 esac
 name=
-if [[ $command == run ]]; then
+if [[ $command == run && ${1:-} != --help && ${1:-} != -h ]]; then
   [[ $# -gt 0 && $1 != -* ]] || usage_error "run needs the name of a drill or a file"
   name=$1
   shift
@@ -61,14 +70,20 @@ while [[ $# -gt 0 ]]; do
       ;;
     --data) [[ $# -ge 2 ]] || usage_error "$1 needs a value"; parent=$2; shift 2 ;;
     --keep) keep=yes; shift ;;
-    --cluster-id | --inventory) [[ $# -ge 2 ]] || usage_error "$1 needs a value"; taken+=("$1" "$2"); shift 2 ;;
-    --cluster-data) [[ $# -ge 2 ]] || usage_error "$1 needs a value"; taken+=(--data "$2"); shift 2 ;;
+    --runs) [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || usage_error "$1 needs a number"; runs=$2; shift 2 ;;
+    --cluster-id) [[ -n ${2:-} ]] || usage_error "$1 needs a value"; cluster_id=$2; shift 2 ;;
+    --inventory) [[ $# -ge 2 ]] || usage_error "$1 needs a value"; inventory=$2; shift 2 ;;
+    --cluster-data) [[ $# -ge 2 ]] || usage_error "$1 needs a value"; cluster_data=$2; shift 2 ;;
+    --force) force=$1; shift ;;
     *) usage_error "unknown argument $1" ;;
   esac
 done
-if [[ ${#taken[@]} -gt 0 ]]; then
-  [[ " ${taken[*]} " == *" --cluster-id "* && " ${taken[*]} " == *" --inventory "* ]] \
-    || usage_error "a running cluster needs both --cluster-id and --inventory"
+if [[ -n $cluster_id$inventory$cluster_data$force ]]; then
+  [[ -n $cluster_id ]] || usage_error "a drill on a running cluster needs --cluster-id; this prints the id:" \
+    "$(dirname "$0")/cluster.sh${inventory:+ --inventory $inventory}${cluster_data:+ --data $cluster_data} cluster-id"
+  inventory=${inventory:-${TIDEMARK_INVENTORY:-$ROOT/config/local-3x3.conf}}
+  cluster_data=${cluster_data:-$(default_data_of "$inventory")}
+  taken=(--cluster-id "$cluster_id" --inventory "$inventory" --data "$cluster_data" ${force:+"$force"})
   [[ $target == tidemark ]] || usage_error "--target kafka always starts its own cluster"
 fi
 
@@ -102,6 +117,12 @@ if [[ $command == list ]]; then
   drill_main --list "${files[@]}"
   exit
 fi
+if [[ -n $cluster_id ]]; then
+  cluster_line "$inventory" "$cluster_data"
+else
+  echo "cluster: a new one for each drill, in $parent (--cluster-id selects a running cluster)"
+fi
+export TIDEMARK_NAMED=yes
 [[ $target == tidemark ]] || "$ROOT/scripts/kafka.sh" --fetch
 export KAFKA_BROKER_HEAP_OPTS=${KAFKA_BROKER_HEAP_OPTS:--Xmx512m}
 export KAFKA_CONTROLLER_HEAP_OPTS=${KAFKA_CONTROLLER_HEAP_OPTS:--Xmx256m}
@@ -180,7 +201,9 @@ trap 'exit 130' INT TERM
 run_drill() {
   local status=0 name
   name=$(basename "$1" .yaml)
-  mkdir -p "$work/$name"
+  # With --keep, the directory of an earlier run of this drill is still there.
+  rm -rf "${work:?}/$name"
+  mkdir -p "$work/$name" "$report"
   # If this run ends without a verdict, the report of an earlier one must not be taken for it.
   rm -f "$report/$name$suffix".{txt,json,html}
   # The clients' log, which is full of errors about stopped nodes, goes to a file beside the nodes' logs.
@@ -213,24 +236,28 @@ kafka=()
 suffix=
 [[ $target == tidemark ]] || kafka=(--kafka) suffix=-$target
 [[ $target != kafka-equal ]] || kafka+=(--equal)
-if [[ $command == run ]]; then
+if [[ $command == run && $runs -eq 1 ]]; then
   run_drill "${files[0]}" || exit $?
   exit 0
 fi
 worst=0
 summary=()
-for file in "${files[@]}"; do
-  status=0
-  run_drill "$file" || status=$?
-  name=$(basename "$file" .yaml)
-  if [[ $status -le 1 && -s $report/$name$suffix.txt ]]; then
-    summary+=("$(tail -n 1 "$report/$name$suffix.txt")")
-  else
-    [[ $status -gt 1 ]] || status=3
-    summary+=("---- $name: not run (see above)")
-  fi
-  [[ $status -le $worst ]] || worst=$status
+reports=$report
+for ((run = 1; run <= runs; run++)); do
+  [[ $runs -eq 1 ]] || report=$reports/run-$run
+  for file in "${files[@]}"; do
+    status=0
+    run_drill "$file" || status=$?
+    name=$(basename "$file" .yaml)
+    if [[ $status -le 1 && -s $report/$name$suffix.txt ]]; then
+      summary+=("$(tail -n 1 "$report/$name$suffix.txt")")
+    else
+      [[ $status -gt 1 ]] || status=3
+      summary+=("---- $name: not run (see above)")
+    fi
+    [[ $status -le $worst ]] || worst=$status
+  done
 done
 echo
-printf '%s\n' "${summary[@]}" | tee "$report/summary-$target.txt"
+printf '%s\n' "${summary[@]}" | tee "$reports/summary-$target.txt"
 exit "$worst"

@@ -26,6 +26,8 @@
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
+# shellcheck source-path=SCRIPTDIR source=commands.sh
+source "$(dirname "$0")/commands.sh"
 
 # Ends the script with status 2, because 1 means damage.
 misused() {
@@ -51,7 +53,7 @@ command=$1
 shift
 case $command in
   inspect | verify | compare) ;;
-  *) misused "unknown command $command (--help explains)" ;;
+  *) misused "unknown command $command$(did_you_mean "$command" inspect verify compare) (--help explains)" ;;
 esac
 
 of_cluster() { "$(dirname "$0")/cluster.sh" "${cluster[@]}" "$@"; }

@@ -17,8 +17,8 @@
 # shows all options; --json prints JSON. docs/METADATA-LOG.md explains everything.
 #
 # Where it reads:
-#   by default         any running controller of the inventory config/local-3x3.conf, like cluster.sh; if none runs, the
-#                      directory of the first controller. verify reads all controllers
+#   by default         any running controller of the inventory that cluster.sh takes (TIDEMARK_INVENTORY); if none runs,
+#                      the directory of the first controller. verify reads all controllers
 #   --inventory FILE   another cluster; --data DIR if its data is not in data/NAME
 #   --node N           controller N, or its directory if it does not run
 #   --dir DIR          a controller's directory, or a copy of it. Its process may be running; the tool only reads
@@ -37,6 +37,8 @@
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
+# shellcheck source-path=SCRIPTDIR source=commands.sh
+source "$(dirname "$0")/commands.sh"
 
 COMMANDS=(why show diff dump watch export verify)
 
@@ -89,7 +91,7 @@ if [[ -z $command ]]; then
   exit 2
 fi
 if [[ " ${COMMANDS[*]} " != *" $command "* ]]; then
-  misused "unknown command $command ($0 --help lists all)"
+  misused "unknown command $command$(did_you_mean "$command" "${COMMANDS[@]}") ($0 --help lists all)"
 fi
 
 of_cluster() { "$(dirname "$0")/cluster.sh" "${cluster[@]}" "$@"; }

@@ -18,7 +18,7 @@ keeps: {replicas: none}
 steps:
   - {at: 3s, do: note, node: leader of orders-0, as: leader}
   - {at: 3s, do: pause, node: followers of orders-0, as: followers}
-  - {at: 5s, do: kill, node: leader}
+  - {after: 2s, do: kill, node: leader}
   - {at: 5s, do: resume, node: followers}
   - {at: 5s, do: await, until: new-leader, partition: orders-0}
   - {at: 9s, do: start, node: leader}

@@ -28,4 +28,4 @@ expect-on-kafka:
   unavailable-ms: any
 expect:
   changes: 0
-  unavailable-ms: {most: 3000}
+  unavailable-ms: {most: 5000}

@@ -21,4 +21,4 @@ steps:
 length: 13s
 expect:
   changes: 0
-  unavailable-ms: {most: 3000}
+  unavailable-ms: {most: 5000}

@@ -22,6 +22,7 @@ steps:
   - {at: 10s, do: start, node: broker}
 length: 14s
 expect:
+  take-overs: {least: 1}
   unavailable-ms: {most: 8000}
 expect-on-kafka:
   unavailable-ms: {most: 25000}

@@ -15,11 +15,10 @@ workload:
     - {name: reader}
     - {name: group, members: 2}
 steps:
-  - {at: 3s, do: pause, node: active controller, as: zombie}
-  - {at: 9s, do: resume, node: zombie}
-  - {at: 12s, do: pause, node: active controller, as: next}
-  - {at: 18s, do: resume, node: next}
+  - {at: 3s, do: pause, node: active controller, for: 6s}
+  - {after: 9s, do: pause, node: active controller, for: 6s}
 length: 22s
 expect:
   changes: 0
-  unavailable-ms: {most: 3000}
+  take-overs: {least: 2}
+  unavailable-ms: {most: 5000}

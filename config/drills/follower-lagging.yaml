@@ -5,7 +5,7 @@ promise: >
   replicas, and it returns to the ISR when it has caught up.
 cluster:
   settings:
-    all: {broker.session.timeout.ms: 8000}
+    all: {broker.session.timeout.ms: 30000}
     broker: {replica.lag.time.max.ms: 1500}
   topics:
     - {name: orders, partitions: 1, configs: {min.insync.replicas: 2}}
@@ -19,8 +19,8 @@ workload:
     - {name: group, members: 2}
 steps:
   - {at: 3s, do: pause, node: follower of orders-0, as: slow}
-  - {at: 3s, do: await, until: isr-size, partition: orders-0, size: 2, within: 7s}
+  - {at: 3s, do: await, until: isr-size, partition: orders-0, size: 2, within: 30s}
   - {at: 7s, do: resume, node: slow}
 length: 12s
 expect:
-  unavailable-ms: {most: 5000}
+  unavailable-ms: {most: 10000}

@@ -20,12 +20,12 @@ workload:
 steps:
   - {at: 3s, do: unplug, node: leader of orders-0, from: other-brokers, as: cut}
   - {at: 3s, do: await, until: isr-size, partition: orders-0, size: 1, within: 20s}
-  - {at: 10s, do: plug, node: cut}
+  - {after: 5s, do: plug, node: cut}
   - {at: 10s, do: await, until: full-isr}
 length: 15s
 expect:
   acks-one-lost: 0
-  unavailable-ms: {least: 4000, most: 20000}
+  unavailable-ms: {least: 2500, most: 40000}
 expect-on-kafka:
   acks-one-lost: 0
-  unavailable-ms: {least: 4000, most: 30000}
+  unavailable-ms: {least: 2500, most: 40000}

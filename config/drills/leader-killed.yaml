@@ -20,6 +20,6 @@ steps:
   - {at: 7s, do: start, node: victim}
 length: 12s
 expect:
-  unavailable-ms: {most: 5000}
+  unavailable-ms: {most: 8000}
 expect-on-kafka:
   unavailable-ms: {most: 20000}

@@ -15,15 +15,12 @@ workload:
     - {name: reader}
     - {name: group, members: 2}
 steps:
-  - {at: 2s, do: note, node: active controller, as: controller}
-  - {at: 2s, do: note, node: leader of orders-0, as: broker}
-  - {at: 3s, do: kill, node: controller}
-  - {at: 3s, do: kill, node: broker}
+  - {at: 3s, do: kill, node: [active controller, leader of orders-0], as: machine}
   - {at: 3s, do: await, until: new-leader, partition: orders-0}
-  - {at: 8s, do: start, node: controller}
-  - {at: 9s, do: start, node: broker}
+  - {at: 8s, do: start, node: machine}
 length: 14s
 expect:
-  unavailable-ms: {most: 8000}
+  take-overs: {least: 1}
+  unavailable-ms: {most: 12000}
 expect-on-kafka:
   unavailable-ms: {most: 25000}

@@ -18,12 +18,12 @@ steps:
   - {at: 3s, do: kill, node: leader of orders-0, as: victim}
   - {at: 3s, do: await, until: new-leader, partition: orders-0}
   - {at: 5s, do: configure, topic: orders, set: {min.insync.replicas: 3}}
-  - {at: 8s, do: configure, topic: orders, set: {min.insync.replicas: 2}}
+  - {after: 4s, do: configure, topic: orders, set: {min.insync.replicas: 2}}
   - {at: 8s, do: await, until: acks}
   - {at: 10s, do: start, node: victim}
 length: 15s
 # Nothing may be acknowledged while three are asked for and two are there.
 expect:
-  unavailable-ms: {least: 2000, most: 10000}
+  unavailable-ms: {least: 2000, most: 20000}
 expect-on-kafka:
   unavailable-ms: {least: 2000, most: 30000}

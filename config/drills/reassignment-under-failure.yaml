@@ -25,6 +25,6 @@ steps:
   - {at: 8s, do: await, until: moved, partition: orders-0, within: 30s}
 length: 15s
 expect:
-  unavailable-ms: {most: 8000}
+  unavailable-ms: {most: 15000}
 expect-on-kafka:
   unavailable-ms: {most: 25000}

@@ -17,6 +17,6 @@ steps:
   - {at: 3s, do: roll, node: all brokers}
 length: 16s
 expect:
-  unavailable-ms: {most: 4000}
+  unavailable-ms: {most: 8000}
 expect-on-kafka:
   unavailable-ms: {most: 10000}

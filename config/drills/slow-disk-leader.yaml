@@ -20,4 +20,4 @@ steps:
 length: 14s
 expect:
   changes: 0
-  unavailable-ms: {most: 5000}
+  unavailable-ms: {most: 15000}

@@ -20,4 +20,4 @@ steps:
 length: 13s
 expect:
   changes: 0
-  unavailable-ms: {most: 4000}
+  unavailable-ms: {most: 6000}

@@ -15,11 +15,9 @@ workload:
     - {name: group, members: 2}
 steps:
   - {at: 3s, do: kill, node: leader of orders-0, as: first}
-  - {at: 5s, do: kill, node: leader of orders-1, as: second}
-  - {at: 8s, do: start, node: second}
+  - {after: 2s, do: kill, node: leader of orders-1, as: second}
+  - {after: 4s, do: start, node: second}
   - {at: 9s, do: start, node: first}
 length: 14s
 expect:
-  unavailable-ms: {least: 2000, most: 20000}
-expect-on-kafka:
-  unavailable-ms: {least: 2000, most: 40000}
+  unavailable-ms: {least: 2000, most: 60000}

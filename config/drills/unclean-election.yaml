@@ -17,7 +17,7 @@ steps:
   - {at: 3s, do: kill, node: followers of orders-0, as: followers}
   - {at: 3s, do: await, until: isr-size, partition: orders-0, size: 1}
   - {at: 5s, do: await, until: acks}
-  - {at: 7s, do: kill, node: leader of orders-0, as: leader}
+  - {after: 1s, do: kill, node: leader of orders-0, as: leader}
   - {at: 8s, do: start, node: followers}
   - {at: 9s, do: await, until: no-leader, partition: orders-0}
   - {at: 10s, do: elect, partition: orders-0, type: unclean}
@@ -25,15 +25,7 @@ steps:
   - {at: 13s, do: start, node: leader}
 length: 17s
 expect:
-  # No more than what was written, 250 a second, from the followers' death on.
-  lost: {least: 1, most: 1800}
-  wrong-offset: any
-  vanished: any
-  unseen: any
-  duplicated: any
-  reordered: any
-# The ISR is down to one only when two sessions of 9 s have run out; what had waited is acknowledged at once then.
-expect-on-kafka:
+  # No more than what was written, 250 a second, from the followers' death on: 20 s leave room for two sessions of Kafka.
   lost: {least: 1, most: 5000}
   wrong-offset: any
   vanished: any

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * process ids in {@code run/}. The system may have reused such an id, so a process counts as the node's only if its
  * command line names the node's properties file. Node ids above 100 are controllers. Linux only: it reads /proc.
  */
-public final class Servers {
+public final class Servers implements NodeProcesses {
     private static final int FIRST_CONTROLLER = 101;
     /** USER_HZ: Linux always reports CPU times in /proc in 1/100 s. */
     private static final double TICKS_PER_SECOND = 100;
@@ -56,7 +57,12 @@ public final class Servers {
         return residentMb(pids().tailMap(FIRST_CONTROLLER).values());
     }
 
-    /** @param name of the signal as kill(1) takes it: KILL, STOP, CONT, TERM */
+    @Override
+    public Set<Integer> running() {
+        return pids().keySet();
+    }
+
+    @Override
     public void signal(int node, String name) {
         Long pid = pids().get(node);
         if (pid == null) {
@@ -67,6 +73,7 @@ public final class Servers {
     }
 
     /** Waits until the process has ended; throws DrillException after 60 s. */
+    @Override
     public void awaitGone(int node) {
         Waiting.until("node " + node + " to stop", 60, () -> !runs(node) && !isEnding(node));
     }

@@ -149,6 +149,11 @@ public final class SteadyWriter {
                 send(first + number);
             } catch (KafkaException e) {
                 ledger.failed();
+            } catch (IllegalStateException e) {
+                // abandon() closes the producer without waiting for this thread.
+                if (!stopping) {
+                    throw e;
+                }
             }
             number++;
             sent = number;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The actions of drill steps, with the arguments that each takes besides at, do, node and as. */
+/** The actions of drill steps, with the arguments that each takes besides at, after, do, node and as. */
 public enum Action {
     KILL("kill", Nodes.NEEDED, "kill -9"),
     STOP("stop", Nodes.NEEDED, "SIGTERM: a clean shutdown"),
@@ -23,7 +23,7 @@ public enum Action {
     UNPLUG(
             "unplug",
             Nodes.NEEDED,
-            "cuts a broker from the controllers, from brokers and clients, or from the other brokers alone",
+            "cuts a node from everything, from the controllers, from brokers and clients, or from the other brokers",
             "from"),
     CUT(
             "cut",
@@ -87,6 +87,20 @@ public enum Action {
         };
     }
 
+    /** Returns the action that ends this one; empty if there is none. */
+    public Optional<Action> remedy() {
+        return Optional.ofNullable(
+                switch (this) {
+                    case KILL, STOP -> START;
+                    case PAUSE -> RESUME;
+                    case FILL_DISK -> FREE_DISK;
+                    case UNPLUG, CUT, IMPAIR -> PLUG;
+                    case SLOW_DISK -> RESTORE_DISK;
+                    case JUMP_CLOCK -> RESTORE_CLOCK;
+                    default -> null;
+                });
+    }
+
     /** True if the action only undoes others and is no fault itself. */
     public boolean undoes() {
         return switch (this) {
@@ -118,6 +132,7 @@ public enum Action {
     Set<String> allowed() {
         Set<String> names = new TreeSet<>();
         arguments.forEach(name -> names.add(name.replace("?", "")));
+        remedy().ifPresent(remedy -> names.add("for"));
         return names;
     }
 

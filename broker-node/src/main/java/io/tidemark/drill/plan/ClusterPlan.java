@@ -2,18 +2,19 @@ package io.tidemark.drill.plan;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The cluster and topics that a drill needs.
  *
- * @param brokers number of brokers; their ids are 1, 2, ...
- * @param controllers number of controllers; their ids are 101, 102, ...
+ * @param layout the nodes; in a cluster that the drill starts, brokers are 1, 2, ... and controllers 101, 102, ...
+ * @param prefix precedes the names that the file gives to topics, so that they are unique in a running cluster
  * @param settings properties by role: all, broker, controller
  * @param diskMb size in MiB of the small disks that some brokers get, by node id
  */
 public record ClusterPlan(
-        int brokers,
-        int controllers,
+        Layout layout,
+        String prefix,
         Map<String, Map<String, String>> settings,
         Map<Integer, Integer> diskMb,
         List<TopicPlan> topics) {
@@ -23,6 +24,14 @@ public record ClusterPlan(
         settings = Map.copyOf(settings);
         diskMb = Map.copyOf(diskMb);
         topics = List.copyOf(topics);
+    }
+
+    /** Returns the names of all partitions of the drill's topics, as TOPIC-NUMBER. */
+    public List<String> partitions() {
+        return topics.stream()
+                .flatMap(topic ->
+                        IntStream.range(0, topic.assignment().size()).mapToObj(number -> topic.name() + "-" + number))
+                .toList();
     }
 
     /**

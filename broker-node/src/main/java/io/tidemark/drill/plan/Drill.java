@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 
 /**
  * One drill, as its file describes it.
@@ -23,24 +22,32 @@ public record Drill(
         Keeps keeps,
         List<Step> steps,
         long lengthMs,
-        Map<Measure, Bound> bounds,
-        Map<Measure, Bound> kafkaBounds) {
+        Expectations bounds,
+        Expectations kafkaBounds) {
     public Drill {
         steps = List.copyOf(steps);
-        bounds = Map.copyOf(bounds);
-        kafkaBounds = Map.copyOf(kafkaBounds);
     }
 
     /** Returns the expected range of each measure on Tidemark or on Kafka: the file's, or the measure's default. */
     public Map<Measure, Bound> expected(boolean kafka) {
         Map<Measure, Bound> expected = new EnumMap<>(Measure.class);
         for (Measure measure : Measure.values()) {
-            Bound own = bounds.getOrDefault(measure, measure.usual());
-            if (kafka && measure == Measure.METADATA_DIFFERS) {
+            Bound own = bounds.ofAll().getOrDefault(measure, measure.usual());
+            if (kafka && (measure == Measure.METADATA_DIFFERS || measure == Measure.TAKE_OVERS)) {
                 // The drill runner cannot read Kafka's metadata log.
                 own = Bound.ANY;
             }
-            expected.put(measure, kafka ? kafkaBounds.getOrDefault(measure, own) : own);
+            expected.put(measure, kafka ? kafkaBounds.ofAll().getOrDefault(measure, own) : own);
+        }
+        return expected;
+    }
+
+    /** Returns the ranges that the file sets for one partition. They hold besides those of the whole drill. */
+    public Map<Measure, Bound> expectedOf(String partition, boolean kafka) {
+        Map<Measure, Bound> expected = new EnumMap<>(Measure.class);
+        expected.putAll(bounds.byPartition().getOrDefault(partition, Map.of()));
+        if (kafka) {
+            expected.putAll(kafkaBounds.byPartition().getOrDefault(partition, Map.of()));
         }
         return expected;
     }
@@ -62,7 +69,7 @@ public record Drill(
     public Set<Integer> slowDisks() {
         List<String> words = steps.stream()
                 .filter(step -> step.action() == Action.SLOW_DISK)
-                .map(Step::node)
+                .flatMap(step -> step.nodeWords().stream())
                 .toList();
         Set<Integer> nodes = new TreeSet<>();
         words.stream()
@@ -70,7 +77,7 @@ public record Drill(
                 .map(Integer::valueOf)
                 .forEach(nodes::add);
         if (nodes.size() < new TreeSet<>(words).size()) {
-            IntStream.rangeClosed(1, cluster.brokers()).forEach(nodes::add);
+            nodes.addAll(cluster.layout().brokers());
         }
         return nodes;
     }

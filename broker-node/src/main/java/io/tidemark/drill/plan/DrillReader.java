@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Reads a drill from YAML; docs/DRILLS.md describes the format. Throws PlanException with the line of the mistake. */
 public final class DrillReader {
@@ -17,12 +18,24 @@ public final class DrillReader {
 
     private DrillReader() {}
 
-    /** @param file name of the file, for messages */
+    /**
+     * Reads a drill that starts a cluster of its own.
+     *
+     * @param file name of the file, for messages
+     */
     public static Drill read(String file, String text) {
+        return read(file, text, null, "");
+    }
+
+    /**
+     * @param running the nodes of a running cluster, which replace those of the file; null if the drill starts a cluster
+     * @param prefix for the names of the drill's topics
+     */
+    public static Drill read(String file, String text, Layout running, String prefix) {
         YamlNode root = YamlNode.parse(file, text);
         Map<String, YamlNode> fields = root.fields(Set.of(
                 "name", "promise", "cluster", "workload", "keeps", "steps", "length", "expect", "expect-on-kafka"));
-        ClusterPlan cluster = cluster(required(root, fields, "cluster"));
+        ClusterPlan cluster = cluster(required(root, fields, "cluster"), running, prefix);
         Drill drill = new Drill(
                 name(required(root, fields, "name")),
                 required(root, fields, "promise").text(),
@@ -31,8 +44,8 @@ public final class DrillReader {
                 fields.containsKey("keeps") ? keeps(fields.get("keeps")) : Keeps.EVERYTHING,
                 new StepReader(cluster).read(required(root, fields, "steps")),
                 required(root, fields, "length").durationMs(),
-                bounds(fields.get("expect")),
-                bounds(fields.get("expect-on-kafka")));
+                expectations(fields.get("expect"), cluster),
+                expectations(fields.get("expect-on-kafka"), cluster));
         if (drill.slowDisks().stream().anyMatch(cluster.diskMb()::containsKey)) {
             throw required(root, fields, "cluster").wrong("a disk can be small or slowed, not both");
         }
@@ -55,13 +68,41 @@ public final class DrillReader {
         return name;
     }
 
-    private static ClusterPlan cluster(YamlNode node) {
-        Map<String, YamlNode> fields = node.fields(Set.of("brokers", "controllers", "settings", "disks", "topics"));
-        int brokers =
-                fields.containsKey("brokers") ? (int) fields.get("brokers").number(1, MOST_NODES) : 3;
-        int controllers = fields.containsKey("controllers")
-                ? (int) fields.get("controllers").number(1, MOST_NODES)
-                : 3;
+    private static Layout layout(Map<String, YamlNode> fields) {
+        List<Integer> brokers = ids(fields.get("brokers"), 1);
+        List<Integer> controllers = ids(fields.get("controllers"), ClusterPlan.FIRST_CONTROLLER);
+        Map<String, Set<Integer>> racks = new HashMap<>();
+        Set<Integer> placed = new HashSet<>();
+        if (fields.containsKey("racks")) {
+            fields.get("racks").fields().forEach((name, nodes) -> {
+                if (!name.matches("[A-Za-z0-9._-]+")) {
+                    throw nodes.wrong("a rack's name may have only letters, digits, dots, underscores and hyphens");
+                }
+                for (int id : nodes.ids()) {
+                    if (!brokers.contains(id) && !controllers.contains(id)) {
+                        throw nodes.wrong("unknown node " + id);
+                    }
+                    if (!placed.add(id)) {
+                        throw nodes.wrong("node " + id + " is in a rack already");
+                    }
+                }
+                racks.put(Layout.RACK + name, Set.copyOf(nodes.ids()));
+            });
+        }
+        return new Layout(brokers, controllers, racks);
+    }
+
+    /** Returns consecutive ids: three, unless the file gives their number. */
+    private static List<Integer> ids(YamlNode count, int first) {
+        return IntStream.range(first, first + (count == null ? 3 : (int) count.number(1, MOST_NODES)))
+                .boxed()
+                .toList();
+    }
+
+    private static ClusterPlan cluster(YamlNode node, Layout running, String prefix) {
+        Map<String, YamlNode> fields =
+                node.fields(Set.of("brokers", "controllers", "racks", "settings", "disks", "topics"));
+        Layout layout = running == null ? layout(fields) : running;
         Map<String, Map<String, String>> settings = new HashMap<>();
         if (fields.containsKey("settings")) {
             fields.get("settings")
@@ -71,7 +112,7 @@ public final class DrillReader {
         Map<Integer, Integer> disks = new HashMap<>();
         if (fields.containsKey("disks")) {
             fields.get("disks").fields().forEach((id, size) -> {
-                if (!id.matches("[1-9]") || Integer.parseInt(id) > brokers) {
+                if (!id.matches("[1-9]") || !layout.brokers().contains(Integer.valueOf(id))) {
                     throw size.wrong("unknown broker " + id);
                 }
                 disks.put(Integer.valueOf(id), (int) size.number(16, 4096));
@@ -79,16 +120,17 @@ public final class DrillReader {
         }
         List<TopicPlan> topics = new ArrayList<>();
         for (YamlNode topic : required(node, fields, "topics").items()) {
-            topics.add(topic(topic, brokers));
+            topics.add(topic(topic, layout, prefix));
         }
         unique(node, topics.stream().map(TopicPlan::name).toList());
         if (topics.isEmpty()) {
             throw fields.get("topics").wrong("a drill needs a topic");
         }
-        return new ClusterPlan(brokers, controllers, settings, disks, topics);
+        return new ClusterPlan(layout, prefix, settings, disks, topics);
     }
 
-    private static TopicPlan topic(YamlNode node, int brokers) {
+    private static TopicPlan topic(YamlNode node, Layout layout, String prefix) {
+        int brokers = layout.brokers().size();
         Map<String, YamlNode> fields = node.fields(Set.of("name", "partitions", "replicas", "assignment", "configs"));
         YamlNode name = required(node, fields, "name");
         if (!name.text().matches("[a-z0-9][a-z0-9-]{0,60}")) {
@@ -99,7 +141,7 @@ public final class DrillReader {
             if (fields.containsKey("partitions") || fields.containsKey("replicas")) {
                 throw node.wrong("give either an assignment, or partitions and replicas");
             }
-            fields.get("assignment").items().forEach(item -> assignment.add(replicas(item, brokers)));
+            fields.get("assignment").items().forEach(item -> assignment.add(replicas(item, layout)));
             if (assignment.isEmpty()) {
                 throw node.wrong("a topic needs at least one partition");
             }
@@ -111,25 +153,21 @@ public final class DrillReader {
                     ? (int) fields.get("replicas").number(1, brokers)
                     : Math.min(3, brokers);
             for (int partition = 0; partition < partitions; partition++) {
-                List<Integer> ids = new ArrayList<>();
-                for (int replica = 0; replica < replicas; replica++) {
-                    ids.add((partition + replica) % brokers + 1);
-                }
-                assignment.add(ids);
+                assignment.add(layout.replicas(partition, replicas));
             }
         }
         Map<String, String> configs =
                 fields.containsKey("configs") ? fields.get("configs").texts() : Map.of();
-        return new TopicPlan(name.text(), assignment, configs);
+        return new TopicPlan(prefix + name.text(), assignment, configs);
     }
 
-    static List<Integer> replicas(YamlNode node, int brokers) {
+    static List<Integer> replicas(YamlNode node, Layout layout) {
         List<Integer> ids = node.ids();
         if (ids.isEmpty() || new HashSet<>(ids).size() < ids.size()) {
             throw node.wrong("a partition needs at least one replica, and no broker twice");
         }
         ids.forEach(id -> {
-            if (id < 1 || id > brokers) {
+            if (!layout.brokers().contains(id)) {
                 throw node.wrong("unknown broker " + id);
             }
         });
@@ -205,16 +243,43 @@ public final class DrillReader {
         return false;
     }
 
-    private static Map<Measure, Bound> bounds(YamlNode node) {
-        Map<Measure, Bound> bounds = new EnumMap<>(Measure.class);
-        if (node == null) {
-            return bounds;
+    private static Expectations expectations(YamlNode node, ClusterPlan cluster) {
+        Map<Measure, Bound> ofAll = new EnumMap<>(Measure.class);
+        Map<String, Map<Measure, Bound>> byPartition = new HashMap<>();
+        if (node != null) {
+            node.fields().forEach((key, value) -> {
+                if (key.matches(".*-[0-9]+")) {
+                    byPartition.put(partition(value, key, cluster), boundsOfPartition(value));
+                } else {
+                    ofAll.put(measure(key, value), bound(value));
+                }
+            });
         }
+        return new Expectations(ofAll, byPartition);
+    }
+
+    /** Returns the name in the cluster of the partition that the file calls {@code name}. */
+    static String partition(YamlNode node, String name, ClusterPlan cluster) {
+        if (!cluster.partitions().contains(cluster.prefix() + name)) {
+            throw node.wrong("the drill has no partition " + name);
+        }
+        return cluster.prefix() + name;
+    }
+
+    private static Map<Measure, Bound> boundsOfPartition(YamlNode node) {
+        Map<Measure, Bound> bounds = new EnumMap<>(Measure.class);
         node.fields().forEach((key, value) -> {
-            Measure measure = Measure.of(key).orElseThrow(() -> value.wrong("unknown measure " + key));
+            Measure measure = measure(key, value);
+            if (!measure.isByPartition()) {
+                throw value.wrong(key + " is measured for the whole drill, not for a partition");
+            }
             bounds.put(measure, bound(value));
         });
         return bounds;
+    }
+
+    private static Measure measure(String key, YamlNode value) {
+        return Measure.of(key).orElseThrow(() -> value.wrong("unknown measure " + key));
     }
 
     private static Bound bound(YamlNode node) {

@@ -18,7 +18,8 @@ public enum Measure {
     METADATA_DIFFERS("metadata-differs", Bound.exactly(0), "1 unless the controllers' logs are intact and agree"),
     UNEXPLAINED("unexplained", Bound.exactly(0), "changes of leader or ISR that no fault explains"),
     CHANGES("changes", Bound.ANY, "changes of leader or ISR since the topics were created"),
-    UNAVAILABLE_MS("unavailable-ms", Bound.ANY, "longest time from one ack to the next (acks=all), any partition"),
+    TAKE_OVERS("take-overs", Bound.ANY, "elections of an active controller since the topics were created"),
+    UNAVAILABLE_MS("unavailable-ms", Bound.ANY, "longest time from one ack to the next (acks=all) in a partition"),
     FULL_ISR_MS("full-isr-ms", Bound.ANY, "time from the last repair until all replicas were in sync");
 
     private final String key;
@@ -44,6 +45,14 @@ public enum Measure {
     /** Returns a description for people. */
     public String meaning() {
         return meaning;
+    }
+
+    /** True if each partition has a value of its own. */
+    boolean isByPartition() {
+        return switch (this) {
+            case DIED, REPLICAS_DIFFER, METADATA_DIFFERS, TAKE_OVERS -> false;
+            default -> true;
+        };
     }
 
     static Optional<Measure> of(String key) {

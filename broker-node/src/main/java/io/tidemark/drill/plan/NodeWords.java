@@ -7,13 +7,14 @@ import java.util.regex.Pattern;
 /**
  * The words by which a step names nodes: {@code leader of T-P}, {@code follower of T-P} (the first one in the ISR),
  * {@code followers of T-P}, {@code replicas of T-P}, {@code active controller}, {@code other controllers},
- * {@code all brokers}, {@code all controllers}, {@code all nodes}, a node id, or a name that an earlier step gave.
+ * {@code all brokers}, {@code all controllers}, {@code all nodes}, {@code rack NAME}, {@code host NAME}, a node id, or a
+ * name that an earlier step gave.
  */
 public record NodeWords(Kind kind, String argument) {
     private static final Pattern OF =
             Pattern.compile("(leader|follower|followers|replicas) of ([A-Za-z0-9._-]+-[0-9]+)");
 
-    /** How the nodes are named. The argument is a partition, a node id or a name, or empty for the other kinds. */
+    /** How the nodes are named. The argument is a partition, a place, a node id or a name, or else empty. */
     public enum Kind {
         LEADER,
         FOLLOWER,
@@ -24,6 +25,7 @@ public record NodeWords(Kind kind, String argument) {
         ALL_BROKERS,
         ALL_CONTROLLERS,
         ALL_NODES,
+        PLACE,
         ID,
         NAME
     }
@@ -38,6 +40,9 @@ public record NodeWords(Kind kind, String argument) {
         }
         if (words.matches("[0-9]{1,9}")) {
             return new NodeWords(Kind.ID, words);
+        }
+        if (words.startsWith(Layout.RACK) || words.startsWith(Layout.HOST)) {
+            return new NodeWords(Kind.PLACE, words);
         }
         Matcher of = OF.matcher(words);
         if (of.matches()) {

@@ -7,7 +7,7 @@ import java.util.Map;
  * One step of a drill.
  *
  * @param atMs earliest time of the step, after the start of the load
- * @param node the nodes, in the words of {@link NodeWords}; "" if the action does not apply to nodes
+ * @param node the nodes, in the words of {@link NodeWords}, separated by commas; "" if the action takes no nodes
  * @param as the name that later steps can use for these nodes; "" for none
  * @param arguments by name; lists are separated by commas, settings by {@link #SETTINGS_DELIMITER}
  * @param line line in the file, from 1
@@ -17,7 +17,20 @@ public record Step(long atMs, Action action, String node, String as, Map<String,
     public static final String SETTINGS_DELIMITER = "\n";
 
     private static final List<String> ORDER = List.of(
-            "until", "topic", "partition", "to", "type", "size", "set", "file", "from", "way", "delay", "loss", "by");
+            "until",
+            "topic",
+            "partition",
+            "to",
+            "type",
+            "size",
+            "set",
+            "file",
+            "from",
+            "way",
+            "delay",
+            "loss",
+            "by",
+            "for");
 
     private static final int HARMFUL_LOSS_PERCENT = 30;
     private static final int HARMFUL_CABLE_MS = 3_000;
@@ -25,6 +38,11 @@ public record Step(long atMs, Action action, String node, String as, Map<String,
 
     public Step {
         arguments = Map.copyOf(arguments);
+    }
+
+    /** Returns each of the words that name the step's nodes. */
+    public List<String> nodeWords() {
+        return node.isEmpty() ? List.of() : List.of(node.split(", "));
     }
 
     /** Returns an argument that the reader has checked to be present. */
@@ -73,7 +91,7 @@ public record Step(long atMs, Action action, String node, String as, Map<String,
 
     private static String unit(String name) {
         return switch (name) {
-            case "delay", "by" -> " ms";
+            case "delay", "by", "for" -> " ms";
             case "loss" -> " %";
             default -> "";
         };

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Reads the steps of a drill and refuses nodes and partitions that the drill does not have. */
 final class StepReader {
-    private static final Set<String> COMMON = Set.of("at", "do", "node", "as");
+    private static final Set<String> COMMON = Set.of("at", "after", "do", "node", "as");
     private static final long MOST_DELAY_MS = 10_000;
     private static final long MOST_JUMP_MS = 1_000_000_000;
 
@@ -26,7 +26,7 @@ final class StepReader {
         List<Step> steps = new ArrayList<>();
         long before = 0;
         for (YamlNode item : node.items()) {
-            Step step = step(item);
+            Step step = step(item, before);
             if (step.atMs() < before) {
                 throw item.wrong("steps must be in the order of their times");
             }
@@ -36,13 +36,14 @@ final class StepReader {
         return steps;
     }
 
-    private Step step(YamlNode item) {
+    private Step step(YamlNode item, long beforeMs) {
         Map<String, YamlNode> fields = item.fields();
         YamlNode key = DrillReader.required(item, fields, "do");
         Action action = Action.of(key.text())
                 .orElseThrow(() -> key.wrong("unknown action " + key.text() + "; the actions are " + all()));
         checkNames(item, action, fields);
-        String node = fields.containsKey("node") ? nodes(fields.get("node")) : "";
+        List<String> nodes = fields.containsKey("node") ? nodes(fields.get("node")) : List.of();
+        String node = String.join(", ", nodes);
         if (action.takesNodes() == node.isEmpty()) {
             throw item.wrong(action.key() + (node.isEmpty() ? " needs a node" : " takes no node"));
         }
@@ -57,7 +58,7 @@ final class StepReader {
         if (action == Action.AWAIT) {
             checkAwait(item, arguments);
         }
-        checkNodes(item, action, node, arguments);
+        nodes.forEach(words -> checkNodes(item, action, words, arguments));
         String as = fields.containsKey("as") ? name(fields.get("as"), action) : "";
         if (action == Action.NOTE && as.isEmpty()) {
             throw item.wrong("note needs as");
@@ -65,8 +66,15 @@ final class StepReader {
         if (!as.isEmpty()) {
             names.add(as);
         }
-        return new Step(
-                DrillReader.required(item, fields, "at").durationMs(), action, node, as, arguments, item.line());
+        if (fields.containsKey("at") == fields.containsKey("after")) {
+            throw item.wrong(
+                    "a step needs either at, a time since the start of the load, or after, a time since the step before");
+        }
+        if (fields.containsKey("after")) {
+            arguments.put("after", Long.toString(fields.get("after").durationMs()));
+        }
+        long atMs = fields.containsKey("at") ? fields.get("at").durationMs() : beforeMs;
+        return new Step(atMs, action, node, as, arguments, item.line());
     }
 
     /**
@@ -76,6 +84,9 @@ final class StepReader {
     private static String name(YamlNode node, Action action) {
         if (!action.takesNodes()) {
             throw node.wrong(action.key() + " has no nodes that could get a name");
+        }
+        if (node.text().contains(",")) {
+            throw node.wrong("a name must not contain a comma");
         }
         if (NodeWords.of(node.text(), Set.of()) != null) {
             throw node.wrong("\"" + node.text() + "\" already means nodes and cannot be a name");
@@ -99,9 +110,9 @@ final class StepReader {
      * can be slowed or filled.
      */
     private void checkNodes(YamlNode item, Action action, String node, Map<String, String> arguments) {
-        boolean controllers = !node.isEmpty() && takesInControllers(node);
+        boolean controllers = takesInControllers(node);
         if (controllers && arguments.getOrDefault("from", "").contains("brokers")) {
-            throw item.wrong("a controller has no cable to the brokers");
+            throw item.wrong("a controller has no cable to the brokers; from: all takes every cable that a node has");
         }
         boolean byId = node.matches("[0-9]+");
         if (action == Action.SLOW_DISK && !byId && controllers) {
@@ -125,7 +136,10 @@ final class StepReader {
     private boolean takesInControllers(String node) {
         NodeWords words = NodeWords.of(node, names);
         return switch (words.kind()) {
-            case ID -> Integer.parseInt(words.argument()) >= ClusterPlan.FIRST_CONTROLLER;
+            case ID -> cluster.layout().controllers().contains(Integer.valueOf(words.argument()));
+            case PLACE ->
+                cluster.layout().places().get(node).stream()
+                        .anyMatch(cluster.layout().controllers()::contains);
             case ACTING_CONTROLLER, OTHER_CONTROLLERS, ALL_CONTROLLERS, ALL_NODES -> true;
             default -> false;
         };
@@ -149,20 +163,31 @@ final class StepReader {
         return String.join(", ", keys);
     }
 
-    private String nodes(YamlNode node) {
+    private List<String> nodes(YamlNode node) {
+        return (node.isItems() ? node.items() : List.of(node))
+                .stream().map(this::words).toList();
+    }
+
+    private String words(YamlNode node) {
         NodeWords words = NodeWords.of(node.text(), names);
         if (words == null) {
             throw node.wrong("\"" + node.text() + "\" does not name a node");
         }
         switch (words.kind()) {
-            case LEADER, FOLLOWER, FOLLOWERS, REPLICAS -> partition(node, words.argument());
+            case LEADER, FOLLOWER, FOLLOWERS, REPLICAS -> {
+                return node.text().replace(words.argument(), DrillReader.partition(node, words.argument(), cluster));
+            }
             case ID -> {
-                int id = Integer.parseInt(words.argument());
-                boolean broker = id >= 1 && id <= cluster.brokers();
-                boolean controller =
-                        id >= ClusterPlan.FIRST_CONTROLLER && id < ClusterPlan.FIRST_CONTROLLER + cluster.controllers();
-                if (!broker && !controller) {
-                    throw node.wrong("unknown node " + id);
+                if (!cluster.layout().nodes().contains(Integer.valueOf(words.argument()))) {
+                    throw node.wrong("unknown node " + words.argument() + "; the cluster has "
+                            + cluster.layout().nodes());
+                }
+            }
+            case PLACE -> {
+                Set<String> places = new TreeSet<>(cluster.layout().places().keySet());
+                if (!places.contains(words.argument())) {
+                    throw node.wrong("unknown " + words.argument()
+                            + (places.isEmpty() ? "; cluster.racks defines racks" : "; the cluster has " + places));
                 }
             }
             default -> {}
@@ -173,10 +198,10 @@ final class StepReader {
     private String argument(String name, YamlNode value) {
         switch (name) {
             case "partition" -> {
-                return partition(value, value.text());
+                return DrillReader.partition(value, value.text(), cluster);
             }
             case "to" -> {
-                return DrillReader.replicas(value, cluster.brokers()).stream()
+                return DrillReader.replicas(value, cluster.layout()).stream()
                         .map(String::valueOf)
                         .collect(Collectors.joining(","));
             }
@@ -184,10 +209,11 @@ final class StepReader {
                 return settings(value);
             }
             case "topic" -> {
-                if (cluster.topics().stream().noneMatch(topic -> topic.name().equals(value.text()))) {
+                if (cluster.topics().stream()
+                        .noneMatch(topic -> topic.name().equals(cluster.prefix() + value.text()))) {
                     throw value.wrong("the drill has no topic " + value.text());
                 }
-                return value.text();
+                return cluster.prefix() + value.text();
             }
             case "file" -> {
                 if (value.text().startsWith("/")
@@ -199,11 +225,11 @@ final class StepReader {
             case "size" -> {
                 return Long.toString(value.number(0, 100));
             }
-            case "within" -> {
+            case "within", "for" -> {
                 return Long.toString(value.durationMs());
             }
             case "from" -> {
-                return oneOf(value, "controllers", "brokers", "other-brokers");
+                return oneOf(value, "all", "controllers", "brokers", "other-brokers");
             }
             case "way" -> {
                 return oneOf(value, "in", "out", "both");
@@ -251,18 +277,5 @@ final class StepReader {
             throw value.wrong("it must be one of: " + String.join(", ", words));
         }
         return value.text();
-    }
-
-    private String partition(YamlNode node, String name) {
-        int dash = name.lastIndexOf('-');
-        boolean known = dash > 0
-                && name.substring(dash + 1).matches("[0-9]{1,4}")
-                && cluster.topics().stream()
-                        .anyMatch(topic -> topic.name().equals(name.substring(0, dash))
-                                && topic.assignment().size() > Integer.parseInt(name.substring(dash + 1)));
-        if (!known) {
-            throw node.wrong("the drill has no partition " + name);
-        }
-        return name;
     }
 }

@@ -4,11 +4,13 @@ import io.tidemark.drill.judge.Availability;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.ChangeCause;
 import io.tidemark.drill.judge.Fault;
+import io.tidemark.drill.judge.Silence;
+import io.tidemark.drill.judge.TakeOver;
 import io.tidemark.drill.plan.Bound;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.Measure;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,10 +35,12 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record DrillOutcome(
         Drill drill,
+        RunRecord run,
         boolean kafka,
         long startMs,
         long endMs,
         List<Fault> faults,
+        List<TakeOver> takeOvers,
         SortedMap<String, Partition> partitions,
         Map<Measure, Long> found,
         Map<Measure, List<String>> examples,
@@ -47,8 +51,12 @@ public record DrillOutcome(
     /** Time that one column of the ack chart covers. */
     public static final long SLICE_MS = 100;
 
+    static final String NO_ACK = "no ack";
+    static final String NO_SAMPLE = "no high watermark reported";
+
     public DrillOutcome {
         faults = List.copyOf(faults);
+        takeOvers = List.copyOf(takeOvers);
         partitions = new TreeMap<>(partitions);
         found = Map.copyOf(found);
         examples = Map.copyOf(examples);
@@ -62,13 +70,17 @@ public record DrillOutcome(
      * @param changes since its creation
      * @param marks high watermark by time
      * @param ackMs times of the acks of producers with acks=all
+     * @param writtenMs when these producers had written all their records, or the end of the load
+     * @param found the values of this partition alone
      */
     public record Partition(
             TopicPartition id,
             List<Change> changes,
             SortedMap<Long, Long> marks,
             long[] ackMs,
-            Availability availability) {
+            long writtenMs,
+            Availability availability,
+            Map<Measure, Long> found) {
         public Partition {
             changes = List.copyOf(changes);
         }
@@ -87,9 +99,34 @@ public record DrillOutcome(
         }
     }
 
+    /** Returns the measures for which the file sets ranges in single partitions, by partition. */
+    public SortedMap<String, List<Line>> linesByPartition() {
+        SortedMap<String, List<Line>> lines = new TreeMap<>();
+        partitions.forEach((name, partition) -> lines.put(name, lines(drill.expectedOf(name, kafka), partition.found)));
+        return lines;
+    }
+
+    /** Returns the gaps in the acks and in the high watermark of a partition, in the order of their starts. */
+    public List<Silence> silences(Partition partition) {
+        List<Silence> silences = new ArrayList<>(
+                Silence.between(partition.ackMs, startMs, partition.writtenMs, NO_ACK, partition.changes, faults));
+        if (endMs - partition.writtenMs > Silence.SHORTEST_MS) {
+            silences.add(
+                    new Silence(partition.writtenMs, endMs, NO_ACK, "the producers had written all their records"));
+        }
+        long[] sampledMs =
+                partition.marks.keySet().stream().mapToLong(Long::longValue).toArray();
+        silences.addAll(Silence.between(sampledMs, startMs, endMs, NO_SAMPLE, partition.changes, faults));
+        silences.sort(Comparator.comparingLong(Silence::fromMs));
+        return silences;
+    }
+
     /** Returns all measures, in the order of {@link Measure}. */
     public List<Line> lines() {
-        Map<Measure, Bound> expected = new EnumMap<>(drill.expected(kafka));
+        return lines(drill.expected(kafka), found);
+    }
+
+    private static List<Line> lines(Map<Measure, Bound> expected, Map<Measure, Long> found) {
         return expected.entrySet().stream()
                 .map(entry ->
                         new Line(entry.getKey(), entry.getValue(), Optional.ofNullable(found.get(entry.getKey()))))
@@ -101,7 +138,10 @@ public record DrillOutcome(
      * returns false.
      */
     public boolean held() {
-        return problems.isEmpty() && acked > 0 && lines().stream().allMatch(Line::holds);
+        return problems.isEmpty()
+                && acked > 0
+                && lines().stream().allMatch(Line::holds)
+                && linesByPartition().values().stream().flatMap(List::stream).allMatch(Line::holds);
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.tidemark.drill.report;
 
 import io.tidemark.drill.judge.Change;
-import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.report.DrillOutcome.Line;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -26,6 +26,7 @@ public final class HtmlReport {
             tr.bad td { color: #b3261e; font-weight: 600; }
             .small { color: #6b7885; font-size: 0.85rem; }
             svg { width: 100%; height: auto; }
+            pre { background: #f3f5f7; padding: 0.8rem; overflow-x: auto; font-size: 0.85rem; }
             """;
 
     private HtmlReport() {}
@@ -51,14 +52,31 @@ public final class HtmlReport {
                         outcome.ackedOne(),
                         (outcome.endMs() - outcome.startMs()) / 1000.0))
                 .append("</p>\n");
+        page.append("<p class=\"small\">");
+        outcome.run()
+                .head()
+                .forEach((label, value) ->
+                        page.append(label).append(": ").append(escape(value)).append("<br>"));
+        page.append("</p>\n");
         outcome.problems()
                 .forEach(problem -> page.append("<p class=\"verdict not\">")
                         .append(escape(problem))
                         .append("</p>\n"));
         page.append("<h2>Timeline</h2>\n").append(new TimelineSvg(outcome).draw());
         measures(page, outcome);
-        faults(page, outcome);
+        events(page, outcome, "Gaps in the timeline", gaps(outcome));
+        events(page, outcome, "What was done", outcome.run().journal());
+        events(
+                page,
+                outcome,
+                "Take-overs of controllers",
+                outcome.takeOvers().stream()
+                        .map(takeOver -> new RunRecord.Entry(takeOver.timeMs(), takeOver.words()))
+                        .toList());
         changes(page, outcome);
+        page.append("<h2>The drill's file</h2>\n<pre>")
+                .append(escape(outcome.run().source()))
+                .append("</pre>\n");
         outcome.notes()
                 .forEach(note ->
                         page.append("<p class=\"small\">").append(escape(note)).append("</p>\n"));
@@ -69,36 +87,49 @@ public final class HtmlReport {
         page.append("<h2>What was measured</h2>\n<table><tr><th>measure</th><th class=\"n\">value</th><th>expected</th>"
                 + "<th>meaning</th></tr>\n");
         for (Line line : outcome.lines()) {
-            page.append(line.holds() ? "<tr><td>" : "<tr class=\"bad\"><td>")
-                    .append(line.measure().key())
-                    .append("</td><td class=\"n\">")
-                    .append(line.value()
-                            .map(value -> String.format(Locale.ROOT, "%,d", value))
-                            .orElse("not measured"))
-                    .append("</td><td>")
-                    .append(line.expected())
-                    .append("</td><td>")
-                    .append(escape(line.measure().meaning()));
-            outcome.examples()
-                    .getOrDefault(line.measure(), java.util.List.of())
-                    .forEach(example -> page.append("<br><span class=\"small\">")
-                            .append(escape(example))
-                            .append("</span>"));
-            page.append("</td></tr>\n");
+            measure(page, line, line.measure().meaning(), outcome.examples().getOrDefault(line.measure(), List.of()));
         }
+        outcome.linesByPartition()
+                .forEach((name, lines) ->
+                        lines.forEach(line -> measure(page, line, "in " + name + " alone", List.of())));
         page.append("</table>\n");
     }
 
-    private static void faults(StringBuilder page, DrillOutcome outcome) {
-        page.append("<h2>What was done</h2>\n<table><tr><th class=\"n\">from</th><th"
-                + " class=\"n\">to</th><th>step</th></tr>\n");
-        for (Fault fault : outcome.faults()) {
+    private static void measure(StringBuilder page, Line line, String meaning, List<String> examples) {
+        page.append(line.holds() ? "<tr><td>" : "<tr class=\"bad\"><td>")
+                .append(line.measure().key())
+                .append("</td><td class=\"n\">")
+                .append(line.value()
+                        .map(value -> String.format(Locale.ROOT, "%,d", value))
+                        .orElse("not measured"))
+                .append("</td><td>")
+                .append(line.expected())
+                .append("</td><td>")
+                .append(escape(meaning));
+        examples.forEach(example -> page.append("<br><span class=\"small\">")
+                .append(escape(example))
+                .append("</span>"));
+        page.append("</td></tr>\n");
+    }
+
+    private static List<RunRecord.Entry> gaps(DrillOutcome outcome) {
+        return outcome.partitions().values().stream()
+                .flatMap(partition -> outcome.silences(partition).stream()
+                        .map(gap -> new RunRecord.Entry(gap.fromMs(), partition.id() + ": " + gap.words())))
+                .toList();
+    }
+
+    /** Adds a table with a row for each event, unless there is none. */
+    private static void events(StringBuilder page, DrillOutcome outcome, String title, List<RunRecord.Entry> events) {
+        if (events.isEmpty()) {
+            return;
+        }
+        page.append("<h2>").append(title).append("</h2>\n<table>\n");
+        for (RunRecord.Entry event : events) {
             page.append("<tr><td class=\"n\">")
-                    .append(TextReport.seconds(fault.startMs() - outcome.startMs()))
-                    .append("</td><td class=\"n\">")
-                    .append(TextReport.seconds(fault.endMs() - outcome.startMs()))
+                    .append(TextReport.seconds(event.timeMs() - outcome.startMs()))
                     .append("</td><td>")
-                    .append(escape(fault.words()))
+                    .append(escape(event.words()))
                     .append("</td></tr>\n");
         }
         page.append("</table>\n");

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.PartitionStateView;
+import io.tidemark.drill.plan.Measure;
 import io.tidemark.drill.report.DrillOutcome.Line;
 import io.tidemark.drill.report.DrillOutcome.Partition;
 import java.util.LinkedHashMap;
@@ -25,12 +26,20 @@ public final class JsonReport {
         root.put("promise", outcome.drill().promise());
         root.put("target", outcome.kafka() ? "kafka" : "tidemark");
         root.put("held", outcome.held());
+        root.put("date", outcome.run().date());
+        root.put("durationMs", outcome.run().durationMs());
+        root.put("version", outcome.run().version());
+        root.put("cluster", outcome.run().cluster());
+        root.put("file", outcome.run().file());
+        root.put("source", outcome.run().source());
+        root.put("journal", outcome.run().journal());
+        root.put("takeOvers", outcome.takeOvers());
         root.put("startMs", outcome.startMs());
         root.put("endMs", outcome.endMs());
         root.put("acked", outcome.acked());
         root.put("ackedOne", outcome.ackedOne());
         Map<String, Object> measures = new LinkedHashMap<>();
-        outcome.lines().forEach(line -> measures.put(line.measure().key(), measure(outcome, line)));
+        outcome.lines().forEach(line -> measures.put(line.measure().key(), measure(line, outcome.examples())));
         root.put("measures", measures);
         root.put("faults", outcome.faults().stream().map(JsonReport::fault).toList());
         root.put(
@@ -50,12 +59,12 @@ public final class JsonReport {
         }
     }
 
-    private static Map<String, Object> measure(DrillOutcome outcome, Line line) {
+    private static Map<String, Object> measure(Line line, Map<Measure, List<String>> examples) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("value", line.value().orElse(null));
         row.put("expected", line.expected().toString());
         row.put("holds", line.holds());
-        row.put("examples", outcome.examples().getOrDefault(line.measure(), List.of()));
+        row.put("examples", examples.getOrDefault(line.measure(), List.of()));
         return row;
     }
 
@@ -97,6 +106,12 @@ public final class JsonReport {
         row.put("unavailableFromMs", partition.availability().fromMs());
         row.put("acksPer100Ms", partition.acksPerSlice(outcome.startMs(), outcome.endMs()));
         row.put("highWatermarks", partition.marks());
+        row.put("gaps", outcome.silences(partition));
+        Map<String, Object> measures = new LinkedHashMap<>();
+        outcome.linesByPartition()
+                .get(partition.id().toString())
+                .forEach(line -> measures.put(line.measure().key(), measure(line, Map.of())));
+        row.put("measures", measures);
         return row;
     }
 }

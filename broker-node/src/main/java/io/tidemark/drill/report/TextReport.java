@@ -1,6 +1,7 @@
 package io.tidemark.drill.report;
 
 import io.tidemark.drill.judge.Change;
+import io.tidemark.drill.judge.Silence;
 import io.tidemark.drill.plan.Measure;
 import io.tidemark.drill.report.DrillOutcome.Line;
 import java.util.List;
@@ -10,20 +11,44 @@ import java.util.Locale;
 public final class TextReport {
     private TextReport() {}
 
+    /** Returns the whole report; its last line is the {@link #summary}. */
     public static String of(DrillOutcome outcome) {
+        StringBuilder text = new StringBuilder("drill " + outcome.drill().name() + "\n");
+        outcome.run().head().forEach((label, value) -> text.append(String.format("%-9s %s%n", label + ":", value)));
+        text.append('\n').append(outcome.run().source().indent(4));
+        text.append("\nwhat was done (times count from the start of the load):\n");
+        outcome.run().journal().forEach(entry -> text.append(event(outcome, entry.timeMs(), entry.words())));
+        return text + "\n" + findings(outcome);
+    }
+
+    private static String event(DrillOutcome outcome, long timeMs, String words) {
+        return "  " + seconds(timeMs - outcome.startMs()) + " " + words + "\n";
+    }
+
+    private static String measure(Line line, String meaning) {
+        return String.format(
+                Locale.ROOT,
+                "  %s %-17s %12s   expected %-12s %s%n",
+                line.holds() ? "ok " : "NOT",
+                line.measure().key(),
+                line.value().map(String::valueOf).orElse("not measured"),
+                line.expected(),
+                meaning);
+    }
+
+    /** Returns the part of the report that the terminal has not shown during the run. */
+    public static String findings(DrillOutcome outcome) {
         StringBuilder text = new StringBuilder();
         text.append(outcome.drill().promise()).append("\n\n");
         for (Line line : outcome.lines()) {
-            String value = line.value().map(String::valueOf).orElse("not measured");
-            text.append(String.format(
-                    Locale.ROOT,
-                    "  %s %-17s %12s   expected %-12s %s%n",
-                    line.holds() ? "ok " : "NOT",
-                    line.measure().key(),
-                    value,
-                    line.expected(),
-                    line.measure().meaning()));
+            text.append(measure(line, line.measure().meaning()));
             examples(text, outcome.examples().getOrDefault(line.measure(), List.of()));
+        }
+        outcome.linesByPartition()
+                .forEach((name, lines) -> lines.forEach(line -> text.append(measure(line, "in " + name + " alone"))));
+        if (!outcome.takeOvers().isEmpty()) {
+            text.append("\ntake-overs of controllers:\n");
+            outcome.takeOvers().forEach(takeOver -> text.append(event(outcome, takeOver.timeMs(), takeOver.words())));
         }
         text.append("\nchanges of leader or ISR, with the fault that explains each:\n");
         for (Change change : outcome.changes()) {
@@ -37,6 +62,12 @@ public final class TextReport {
                     .append(outcome.explanation(change).orElse("UNEXPLAINED"))
                     .append('\n');
         }
+        text.append("\ngaps:\n");
+        outcome.partitions().forEach((name, partition) -> {
+            for (Silence gap : outcome.silences(partition)) {
+                text.append(event(outcome, gap.fromMs(), name + ": " + gap.words()));
+            }
+        });
         outcome.partitions()
                 .forEach((name, partition) -> text.append(String.format(
                         Locale.ROOT,

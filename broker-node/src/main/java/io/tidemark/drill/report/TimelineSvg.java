@@ -5,6 +5,8 @@ import static io.tidemark.drill.report.HtmlReport.escape;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.PartitionStateView;
+import io.tidemark.drill.judge.Silence;
+import io.tidemark.drill.judge.TakeOver;
 import io.tidemark.drill.report.DrillOutcome.Partition;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Draws a drill over time. Faults are bands. Each partition has a row for every broker (leads, in ISR, in ELR, or out),
@@ -26,7 +29,11 @@ final class TimelineSvg {
     private static final int CHART = 46;
     private static final int GAP = 12;
     private static final int BURST = 4;
-    private static final long UNSEEN_MS = 700;
+
+    /** The width of a letter at most, in the units of the picture. */
+    private static final double LETTER = 6.5;
+
+    private static final String SILENT = "#d5dae0";
 
     private static final String LEADS = "#134f8c";
     private static final String IN_SYNC = "#8fbce6";
@@ -50,6 +57,7 @@ final class TimelineSvg {
     String draw() {
         int top = 18 + Math.max(1, outcome.faults().size()) * FAULT_ROW + GAP;
         y = top;
+        takeOvers();
         outcome.partitions().forEach(this::partition);
         int height = y + 40;
         StringBuilder page = new StringBuilder();
@@ -106,12 +114,45 @@ final class TimelineSvg {
         }
     }
 
+    /** Draws a row for each election of an active controller. */
+    private void takeOvers() {
+        for (TakeOver takeOver : outcome.takeOvers()) {
+            double at = x(takeOver.timeMs());
+            boolean fits = at < WIDTH * 0.6;
+            svg.append(rect(at, y, 2, BROKER_ROW - 2, "#1c2733", 1))
+                    .append(text(fits ? at + 6 : at - 4, y + 11, fits ? "start" : "end", "#1c2733", takeOver.words()));
+            y += BROKER_ROW;
+        }
+    }
+
+    /** Shades the gaps of the next chart. A gap has its reason as a tooltip, and as a label if that fits. */
+    private void gaps(Partition partition, String missing) {
+        for (Silence gap : outcome.silences(partition)) {
+            if (!gap.missing().equals(missing)) {
+                continue;
+            }
+            double left = x(gap.fromMs());
+            double width = x(gap.toMs()) - left;
+            svg.append("<g><title>")
+                    .append(escape(gap.words()))
+                    .append("</title>")
+                    .append(rect(left, y + 4, width, CHART - 6, SILENT, 0.6));
+            Stream.of(gap.reason(), missing, "gap")
+                    .filter(label -> label.length() * LETTER < width)
+                    .findFirst()
+                    .ifPresent(label ->
+                            svg.append(text(left + width / 2, y + CHART / 2.0 + 4, "middle", "#4a5866", label)));
+            svg.append("</g>\n");
+        }
+    }
+
     private void partition(String name, Partition partition) {
         svg.append("<text x=\"0\" y=\"")
                 .append(y + 12)
                 .append("\" font-weight=\"600\" font-size=\"12\">")
                 .append(escape(name))
                 .append("</text>\n");
+        y += BROKER_ROW;
         TreeSet<Integer> brokers = new TreeSet<>();
         partition.changes().forEach(change -> brokers.addAll(change.after().replicas()));
         List<Span> spans = spans(partition);
@@ -127,7 +168,9 @@ final class TimelineSvg {
             y += BROKER_ROW;
         }
         leaderless(spans);
+        gaps(partition, DrillOutcome.NO_SAMPLE);
         marks(partition);
+        gaps(partition, DrillOutcome.NO_ACK);
         acks(partition);
         y += GAP;
     }
@@ -186,7 +229,7 @@ final class TimelineSvg {
             StringBuilder points = new StringBuilder();
             long before = from;
             for (Map.Entry<Long, Long> mark : shown.entrySet()) {
-                if (mark.getKey() - before > UNSEEN_MS) {
+                if (mark.getKey() - before > Silence.SHORTEST_MS) {
                     line(points);
                 }
                 before = mark.getKey();
@@ -244,7 +287,12 @@ final class TimelineSvg {
 
     private void legend(StringBuilder page, int at) {
         String[][] entries = {
-            {LEADS, "leads"}, {IN_SYNC, "in ISR"}, {"url(#elr)", "in ELR"}, {"#f3f5f7", "out"}, {FAULT, "fault"}
+            {LEADS, "leads"},
+            {IN_SYNC, "in ISR"},
+            {"url(#elr)", "in ELR"},
+            {"#f3f5f7", "out"},
+            {FAULT, "fault"},
+            {SILENT, "gap, explained below"}
         };
         int left = LEFT;
         for (String[] entry : entries) {

@@ -22,6 +22,7 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -247,21 +248,11 @@ final class Admins implements AutoCloseable {
         return look(List.of(partition.topic())).get(partition);
     }
 
-    /** Returns the high watermarks of those partitions that have a leader. */
-    Map<TopicPartition, Long> highWatermarks(Collection<TopicPartition> partitions) {
-        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-        partitions.forEach(partition -> asked.put(partition, OffsetSpec.latest()));
-        var answer = admin.listOffsets(asked);
-        Map<TopicPartition, Long> marks = new HashMap<>();
-        for (TopicPartition partition : partitions) {
-            try {
-                marks.put(partition, get(answer.partitionResult(partition)).offset());
-            } catch (DrillException e) {
-                // The partition has no leader now.
-                continue;
-            }
-        }
-        return marks;
+    /** Asks the leader for the high watermark, without waiting. The answer fails after a second. */
+    KafkaFuture<Long> highWatermark(TopicPartition partition) {
+        return admin.listOffsets(Map.of(partition, OffsetSpec.latest()), new ListOffsetsOptions().timeoutMs(1_000))
+                .partitionResult(partition)
+                .thenApply(info -> info.offset());
     }
 
     int actingController() {

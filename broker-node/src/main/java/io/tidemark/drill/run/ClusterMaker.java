@@ -1,7 +1,6 @@
 package io.tidemark.drill.run;
 
 import io.tidemark.drill.DrillException;
-import io.tidemark.drill.Servers;
 import io.tidemark.drill.plan.ClusterPlan;
 import io.tidemark.drill.plan.Drill;
 import java.io.IOException;
@@ -67,12 +66,12 @@ final class ClusterMaker {
                     2 * ThreadLocalRandom.current().nextInt(100),
                     programs,
                     work);
-            network.build(nodes(drill.cluster()));
+            network.build(drill.cluster().layout().nodes());
         }
         return new Surroundings(
                 network,
                 drill.slowDisks().isEmpty() ? null : new SlowDisks(programs, work),
-                drill.jumpsClocks() ? new Clocks(work, nodes(drill.cluster())) : null);
+                drill.jumpsClocks() ? new Clocks(work, drill.cluster().layout().nodes()) : null);
     }
 
     private DrillCluster tidemark(Drill drill, Path work, Surroundings surroundings) {
@@ -86,23 +85,17 @@ final class ClusterMaker {
         write(inventory, inventory(plan, surroundings));
         script.addAll(words("cluster.sh", inventory, data));
         return new DrillCluster(
-                false,
-                true,
-                script,
-                words("metadata-log.sh", inventory, data),
-                data,
-                brokers(plan),
-                controllers(plan),
-                surroundings);
+                false, true, script, words("metadata-log.sh", inventory, data), data, plan.layout(), surroundings);
     }
 
     static String inventory(ClusterPlan plan, Surroundings surroundings) {
         int port = freePorts();
         StringBuilder lines = new StringBuilder();
-        for (int node : nodes(plan)) {
+        for (int node : plan.layout().nodes()) {
             boolean controller = node >= ClusterPlan.FIRST_CONTROLLER;
             String role = controller ? "controller" : "broker";
             int own = controller ? port + CONTROLLER_PORTS + node - ClusterPlan.FIRST_CONTROLLER : port + node;
+            String rack = plan.layout().rackOf(node);
             lines.append(node)
                     .append(' ')
                     .append(role)
@@ -114,6 +107,7 @@ final class ClusterMaker {
                     .append(role)
                     .append('-')
                     .append(node)
+                    .append(controller || rack.isEmpty() ? "" : " broker.rack=" + rack)
                     .append('\n');
         }
         settings(plan)
@@ -129,7 +123,7 @@ final class ClusterMaker {
 
     /** Returns the settings common to all drills, overridden by those of this one. */
     private static Map<String, Map<String, String>> settings(ClusterPlan plan) {
-        String replicas = Integer.toString(Math.min(3, plan.brokers()));
+        String replicas = Integer.toString(Math.min(3, plan.layout().brokers().size()));
         Map<String, Map<String, String>> settings = new TreeMap<>();
         settings.put(
                 "all",
@@ -137,7 +131,7 @@ final class ClusterMaker {
                         "default.replication.factor",
                         replicas,
                         "min.insync.replicas",
-                        plan.brokers() < 3 ? "1" : "2")));
+                        plan.layout().brokers().size() < 3 ? "1" : "2")));
         settings.put(
                 "broker",
                 new LinkedHashMap<>(Map.of(
@@ -151,7 +145,8 @@ final class ClusterMaker {
 
     private DrillCluster kafka(Drill drill, Path work, Surroundings surroundings) {
         ClusterPlan plan = drill.cluster();
-        if (plan.brokers() != KAFKA_NODES || plan.controllers() != KAFKA_NODES) {
+        if (plan.layout().brokers().size() != KAFKA_NODES
+                || plan.layout().controllers().size() != KAFKA_NODES) {
             throw new DrillException(
                     "Kafka runs with three brokers and three controllers; this drill needs other numbers");
         }
@@ -168,7 +163,7 @@ final class ClusterMaker {
                 Integer.toString(freePorts())));
         script.addAll(kafkaOptions);
         if (surroundings.hasNetwork()) {
-            for (int node : nodes(plan)) {
+            for (int node : plan.layout().nodes()) {
                 script.addAll(
                         List.of("--address", node + "=" + surroundings.network().address(node)));
             }
@@ -177,55 +172,37 @@ final class ClusterMaker {
                 .values()
                 .forEach(settings ->
                         settings.forEach((key, value) -> script.addAll(List.of("--set", key + "=" + value))));
-        return new DrillCluster(true, true, script, List.of(), data, brokers(plan), controllers(plan), surroundings);
+        return new DrillCluster(true, true, script, List.of(), data, plan.layout(), surroundings);
     }
 
     /**
      * Uses a running cluster.
      *
-     * @param data null for the default directory of the cluster's script
+     * @param data the directory of the cluster's script
+     * @param work a directory for copies of the cluster's logs
      */
-    DrillCluster take(String clusterId, Path inventory, Path data) {
-        Path place = data != null
-                ? data
-                : scripts.resolveSibling("data")
-                        .resolve(inventory.getFileName().toString().replaceAll("\\.conf$", ""));
-        List<String> script = words("cluster.sh", inventory, place);
+    DrillCluster take(String clusterId, Path inventory, Path data, Path work) {
+        List<String> script = words("cluster.sh", inventory, data);
         String found = Tool.output(DrillCluster.with(script, "cluster-id")).strip();
         if (!found.equals(clusterId)) {
             throw new DrillException(
                     "the cluster of " + inventory + " is " + found + " and not " + clusterId + ": nothing was changed");
         }
-        TreeMap<Integer, String> controllers = new TreeMap<>();
-        for (String voter :
-                Tool.output(DrillCluster.with(script, "controllers")).strip().split(",")) {
-            controllers.put(Integer.valueOf(voter.substring(0, voter.indexOf('@'))), voter);
-        }
-        List<Integer> brokers = new ArrayList<>();
-        for (String line : lines(inventory)) {
-            String[] words = line.strip().split("\\s+");
-            if (words.length == 5 && words[1].equals("broker")) {
-                brokers.add(Integer.valueOf(words[0]));
-            }
-        }
-        Servers servers = new Servers(place, script);
-        TreeSet<Integer> absent = new TreeSet<>(controllers.keySet());
-        absent.addAll(brokers);
-        absent.removeIf(servers::runs);
-        if (!absent.isEmpty()) {
-            throw new DrillException("the cluster's nodes " + absent
-                    + " do not run on this machine: a drill works on processes of this machine, and needs all"
-                    + " nodes at the start. Nothing was changed");
-        }
         DrillCluster cluster = new DrillCluster(
                 false,
                 false,
                 script,
-                words("metadata-log.sh", inventory, place),
-                place,
-                brokers,
-                controllers.keySet(),
+                words("metadata-log.sh", inventory, data),
+                work,
+                new InventoryNodes(script).layout(),
                 Surroundings.NONE);
+        TreeSet<Integer> absent = new TreeSet<>(cluster.nodes());
+        absent.removeAll(cluster.running());
+        if (!absent.isEmpty()) {
+            throw new DrillException(
+                    "the nodes " + absent
+                            + " do not run or cannot be reached, and a drill needs all nodes at its start: nothing was changed");
+        }
         try (Admins admins = new Admins(cluster.bootstrap())) {
             String answered = admins.clusterId();
             if (!answered.equals(clusterId)) {
@@ -242,22 +219,6 @@ final class ClusterMaker {
     private List<String> words(String script, Path inventory, Path data) {
         return List.of(
                 scripts.resolve(script).toString(), "--inventory", inventory.toString(), "--data", data.toString());
-    }
-
-    private static List<Integer> brokers(ClusterPlan plan) {
-        return IntStream.rangeClosed(1, plan.brokers()).boxed().toList();
-    }
-
-    private static List<Integer> controllers(ClusterPlan plan) {
-        return IntStream.range(ClusterPlan.FIRST_CONTROLLER, ClusterPlan.FIRST_CONTROLLER + plan.controllers())
-                .boxed()
-                .toList();
-    }
-
-    private static List<Integer> nodes(ClusterPlan plan) {
-        List<Integer> nodes = new ArrayList<>(controllers(plan));
-        nodes.addAll(brokers(plan));
-        return nodes;
     }
 
     /** Returns the first of twenty consecutive free ports. */
@@ -282,14 +243,6 @@ final class ClusterMaker {
     private static void write(Path file, String text) {
         try {
             Files.writeString(file, text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static List<String> lines(Path file) {
-        try {
-            return Files.readAllLines(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

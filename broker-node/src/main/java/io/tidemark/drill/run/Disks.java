@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /** Mounts small disks in memory for nodes, and fills them. Linux and root only. */
@@ -56,6 +57,19 @@ final class Disks {
     static void free(Path directory) {
         try {
             Files.deleteIfExists(directory.resolve(FILLER));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Overwrites the first bytes of a file, or deletes the file. */
+    static void damage(Path file, boolean overwrite) {
+        try {
+            if (overwrite) {
+                Files.writeString(file, "damaged by a drill", StandardOpenOption.WRITE);
+            } else {
+                Files.delete(file);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

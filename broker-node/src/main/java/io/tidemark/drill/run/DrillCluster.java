@@ -1,8 +1,9 @@
 package io.tidemark.drill.run;
 
 import io.tidemark.drill.DrillException;
+import io.tidemark.drill.NodeProcesses;
 import io.tidemark.drill.Servers;
-import io.tidemark.drill.plan.ClusterPlan;
+import io.tidemark.drill.plan.Layout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,11 +12,17 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.internals.AppInfoParser;
 
 /**
  * Controls the cluster that a drill acts on, through the cluster's script. The cluster is either one that the drill has
@@ -26,18 +33,18 @@ final class DrillCluster {
     private final boolean own;
     private final List<String> script;
     private final List<String> metadataLog;
-    private final Servers servers;
+    private final NodeProcesses processes;
+    private final Path data;
     private final String bootstrap;
-    private final TreeSet<Integer> brokers;
-    private final TreeSet<Integer> controllers;
-    private final TreeMap<Integer, Path> directories = new TreeMap<>();
+    private final Layout layout;
+    private final Map<Integer, Path> directories = new ConcurrentHashMap<>();
     private final Surroundings surroundings;
 
     /**
      * @param own true if the drill has created the cluster
      * @param script the cluster's script and its options, to which a command is added
      * @param metadataLog the script that reads the metadata log, with its options; empty for Kafka
-     * @param data where the cluster's script keeps its process ids
+     * @param data the directory of the drill's own cluster; for a running one, a folder for copies of its logs
      * @param surroundings the networks, disks and clocks made for the nodes
      */
     DrillCluster(
@@ -46,26 +53,21 @@ final class DrillCluster {
             List<String> script,
             List<String> metadataLog,
             Path data,
-            Collection<Integer> brokers,
-            Collection<Integer> controllers,
+            Layout layout,
             Surroundings surroundings) {
         this.kafka = kafka;
         this.own = own;
         this.script = List.copyOf(script);
         this.metadataLog = List.copyOf(metadataLog);
-        this.servers = new Servers(data, script);
-        this.brokers = new TreeSet<>(brokers);
-        this.controllers = new TreeSet<>(controllers);
+        this.processes = own ? new Servers(data, script) : new InventoryNodes(script);
+        this.data = data;
+        this.layout = layout;
         this.bootstrap = Tool.output(with(script, "bootstrap")).strip();
         this.surroundings = surroundings;
-        for (int node : nodes()) {
-            directories.put(
-                    node,
-                    kafka
-                            ? data.resolve("node-" + node)
-                            : Path.of(Tool.output(with(script, "directory", Integer.toString(node)))
-                                    .strip()));
-        }
+    }
+
+    Layout layout() {
+        return layout;
     }
 
     boolean isKafka() {
@@ -82,30 +84,64 @@ final class DrillCluster {
     }
 
     TreeSet<Integer> brokers() {
-        return new TreeSet<>(brokers);
+        return new TreeSet<>(layout.brokers());
     }
 
     TreeSet<Integer> controllers() {
-        return new TreeSet<>(controllers);
+        return new TreeSet<>(layout.controllers());
     }
 
     /** Returns all nodes, controllers first, because brokers need them. */
     List<Integer> nodes() {
-        List<Integer> nodes = new ArrayList<>(controllers);
-        nodes.addAll(brokers);
-        return nodes;
+        return layout.nodes();
     }
 
-    boolean isController(int node) {
-        return node >= ClusterPlan.FIRST_CONTROLLER;
-    }
-
+    /** Returns the data directory of a node, on the node's machine. */
     Path directory(int node) {
-        return directories.get(node);
+        return directories.computeIfAbsent(
+                node,
+                id -> kafka
+                        ? data.resolve("node-" + id)
+                        : Path.of(query("directory", id.toString()).strip()));
     }
 
-    boolean runs(int node) {
-        return servers.runs(node);
+    /** Returns a directory on this machine that has the folder of the broker's replica. */
+    Path directoryWith(int broker, TopicPartition partition) {
+        if (own) {
+            return directory(broker);
+        }
+        Path copy = data.resolve("broker-" + broker);
+        query(
+                "copy-log",
+                Integer.toString(broker),
+                partition.topic(),
+                Integer.toString(partition.partition()),
+                copy.toString());
+        return copy;
+    }
+
+    /** Returns the nodes that have a process, paused or not. */
+    Set<Integer> running() {
+        return processes.running();
+    }
+
+    /** Returns the answer of safe-to-stop if the nodes must not be down together; empty if they may. */
+    Optional<String> objection(Set<Integer> nodes) {
+        Tool.Ended ended = Tool.run(with(
+                with(script, "safe-to-stop"),
+                nodes.stream().map(String::valueOf).toArray(String[]::new)));
+        return ended.status() == 0 ? Optional.empty() : Optional.of((ended.out() + ended.err()).strip());
+    }
+
+    /** Returns the product and the version that the nodes run; several versions during an upgrade. */
+    String version() {
+        if (kafka) {
+            // The project uses one version of Kafka for its libraries and as the peer in drills.
+            return "Kafka " + AppInfoParser.getVersion();
+        }
+        Set<String> versions =
+                new TreeSet<>(Tool.json(query("status", "--json")).findValuesAsText("version"));
+        return "Tidemark " + (versions.isEmpty() ? "(no node reports its version)" : String.join(" and ", versions));
     }
 
     /** Returns the networks, disks and clocks made for the nodes. */
@@ -114,23 +150,27 @@ final class DrillCluster {
     }
 
     void signal(Collection<Integer> nodes, String name) {
-        nodes.forEach(node -> servers.signal(node, name));
+        inParallel(nodes, node -> processes.signal(node, name));
     }
 
     void awaitGone(Collection<Integer> nodes) {
-        nodes.forEach(servers::awaitGone);
+        nodes.forEach(processes::awaitGone);
     }
 
     /** Starts the nodes in parallel and waits for all of them; throws DrillException if any did not become ready. */
     void start(Collection<Integer> nodes) {
-        List<CompletableFuture<Void>> starts = nodes.stream()
+        inParallel(nodes, node -> query("start", Integer.toString(node)));
+    }
+
+    private static void inParallel(Collection<Integer> nodes, IntConsumer work) {
+        List<CompletableFuture<Void>> tasks = nodes.stream()
                 .map(node ->
-                        CompletableFuture.runAsync(() -> servers.start(node), command -> new Thread(command).start()))
+                        CompletableFuture.runAsync(() -> work.accept(node), command -> new Thread(command).start()))
                 .toList();
         List<String> failures = new ArrayList<>();
-        for (CompletableFuture<Void> start : starts) {
+        for (CompletableFuture<Void> task : tasks) {
             try {
-                start.join();
+                task.join();
             } catch (CompletionException e) {
                 failures.add(String.valueOf(e.getCause().getMessage()));
             }
@@ -141,15 +181,15 @@ final class DrillCluster {
     }
 
     void format() {
-        servers.script("format");
+        query("format");
     }
 
     void up() {
-        servers.script("up");
+        query("up");
     }
 
     void down() {
-        servers.script("down");
+        query("down");
     }
 
     /** Empties the directory of a stopped node and formats it again with the node's identity. */
@@ -159,9 +199,9 @@ final class DrillCluster {
         }
         emptyDirectory(directory(node));
         if (kafka) {
-            servers.script("format", Integer.toString(node));
+            query("format", Integer.toString(node));
         } else {
-            servers.script("format", "--ignore-formatted");
+            query("format", "--ignore-formatted");
         }
     }
 

@@ -14,6 +14,7 @@ import java.io.PrintStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
@@ -58,6 +59,9 @@ public final class DrillMain implements Callable<Integer> {
     @Option(names = "--data", description = "data directory of the running cluster")
     private Path data;
 
+    @Option(names = "--force", description = "do not ask the running cluster whether nodes are safe to stop")
+    private boolean force;
+
     @Parameters(arity = "1..*", description = "drill files; only one to run")
     private List<Path> files;
 
@@ -88,12 +92,12 @@ public final class DrillMain implements Callable<Integer> {
         try {
             if (list) {
                 for (Path file : files) {
-                    Drill drill = read(file);
+                    Drill drill = DrillReader.read(file.toString(), read(file));
                     out.printf("%-30s %s%n", drill.name(), drill.promise());
                 }
                 return 0;
             }
-            return run(read(files.get(0)));
+            return run(files.get(0));
         } catch (PlanException e) {
             System.err.println("drill: " + e.getMessage());
             return BAD_FILE;
@@ -103,9 +107,9 @@ public final class DrillMain implements Callable<Integer> {
         }
     }
 
-    private static Drill read(Path file) {
+    private static String read(Path file) {
         try {
-            return DrillReader.read(file.toString(), Files.readString(file));
+            return Files.readString(file);
         } catch (CharacterCodingException e) {
             throw new PlanException(file.toString(), 1, "the file is not text in UTF-8");
         } catch (IOException e) {
@@ -113,7 +117,22 @@ public final class DrillMain implements Callable<Integer> {
         }
     }
 
-    private int run(Drill drill) throws IOException {
+    private int run(Path file) throws IOException {
+        String source = read(file);
+        Journal journal = new Journal(
+                file.toAbsolutePath().normalize().toString(),
+                source,
+                clusterId == null ? "started by the drill" : clusterId + " of " + inventory,
+                out::println);
+        ClusterMaker maker = new ClusterMaker(scripts, equal ? List.of("--equal") : List.of());
+        DrillCluster cluster = clusterId == null ? null : maker.take(clusterId, inventory, data, work);
+        Drill drill = cluster == null
+                ? DrillReader.read(file.toString(), source)
+                : DrillReader.read(
+                        file.toString(),
+                        source,
+                        cluster.layout(),
+                        "drill-" + Long.toString(Instant.now().getEpochSecond(), Character.MAX_RADIX) + "-");
         String target = kafka ? equal ? "-kafka-equal" : "-kafka" : "";
         String name = drill.name() + target;
         out.println("== " + name);
@@ -123,18 +142,20 @@ public final class DrillMain implements Callable<Integer> {
             Files.deleteIfExists(report.resolve(name + kind));
         }
         Breakdowns breakdowns = Breakdowns.watch();
-        ClusterMaker maker = new ClusterMaker(scripts, equal ? List.of("--equal") : List.of());
-        DrillCluster cluster =
-                clusterId == null ? maker.make(drill, kafka, work) : maker.take(clusterId, inventory, data);
+        if (cluster == null) {
+            journal.tell("starting the nodes " + drill.cluster().layout().nodes());
+            cluster = maker.make(drill, kafka, work);
+        }
         DrillRun.checkFits(drill, cluster);
-        DrillOutcome outcome = new DrillRun(drill, cluster, out::println).run();
+        StopGuard guard = cluster.isOwn() || force ? StopGuard.NONE : new StopGuard(cluster::objection);
+        DrillOutcome outcome = new DrillRun(drill, cluster, guard, journal).run();
         breakdowns.check();
-        String text = TextReport.of(outcome);
-        Files.writeString(report.resolve(name + ".txt"), text);
+
+        Files.writeString(report.resolve(name + ".txt"), TextReport.of(outcome));
         Files.writeString(report.resolve(name + ".json"), JsonReport.of(outcome) + "\n");
         Files.writeString(report.resolve(name + ".html"), HtmlReport.of(outcome));
         out.println();
-        out.print(text);
+        out.print(TextReport.findings(outcome));
         out.println("report: " + report.resolve(name + ".html"));
         // Tells the script that there is a verdict, and that the JVM has not just ended early.
         Files.writeString(work.resolve("verdict"), outcome.held() ? "held" : "not held");

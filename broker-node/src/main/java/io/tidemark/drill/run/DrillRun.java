@@ -5,15 +5,15 @@ import io.tidemark.drill.ReadRecord;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.judge.Availability;
 import io.tidemark.drill.judge.Change;
-import io.tidemark.drill.judge.ChangeCause;
 import io.tidemark.drill.judge.Fault;
+import io.tidemark.drill.judge.PartitionMeasures;
 import io.tidemark.drill.judge.Promises;
 import io.tidemark.drill.judge.Reckoning;
 import io.tidemark.drill.judge.Survival;
+import io.tidemark.drill.judge.TakeOver;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.Measure;
-import io.tidemark.drill.plan.Step;
 import io.tidemark.drill.report.DrillOutcome;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -23,10 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -39,7 +36,8 @@ final class DrillRun {
 
     private final Drill drill;
     private final DrillCluster cluster;
-    private final Consumer<String> out;
+    private final StopGuard guard;
+    private final Journal journal;
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -50,17 +48,14 @@ final class DrillRun {
 
     private long startMs;
     private long endMs;
+    private String version;
 
-    /** @param out receives a line about each step */
-    DrillRun(Drill drill, DrillCluster cluster, Consumer<String> out) {
+    DrillRun(Drill drill, DrillCluster cluster, StopGuard guard, Journal journal) {
         this.drill = drill;
         this.cluster = cluster;
-        this.out = out;
-        for (TopicPlan topic : drill.cluster().topics()) {
-            for (int partition = 0; partition < topic.assignment().size(); partition++) {
-                partitions.add(new TopicPartition(topic.name(), partition));
-            }
-        }
+        this.guard = guard;
+        this.journal = journal;
+        drill.cluster().partitions().forEach(name -> partitions.add(FaultInjector.partition(name)));
     }
 
     /** Throws DrillException if the load cannot be started. */
@@ -69,11 +64,17 @@ final class DrillRun {
         try (Admins admins = new Admins(cluster.bootstrap());
                 Sampler sampler = new Sampler(cluster.bootstrap(), partitions)) {
             admins.awaitBrokers(cluster.brokers().size());
+            version = cluster.version();
             Load load = new Load(
                     cluster.bootstrap(), partitions, drill.workload(), "drill-" + drill.name() + "-" + startMs);
             Conditions conditions = new Conditions(cluster.bootstrap(), admins, load, partitions);
             FaultInjector injector = new FaultInjector(
-                    cluster, admins, new Survival(drill.keeps(), cluster.controllers()), conditions, this::tell);
+                    cluster,
+                    admins,
+                    new Survival(drill.keeps(), cluster.controllers()),
+                    guard,
+                    conditions,
+                    journal::tell);
             // Only a cluster that keeps running needs a repair. One that the drill has created is removed by the caller
             // that provided its directory.
             Thread repair = new Thread(() -> repair(injector, load));
@@ -82,18 +83,23 @@ final class DrillRun {
                 Runtime.getRuntime().addShutdownHook(repair);
             }
             for (TopicPlan topic : drill.cluster().topics()) {
+                journal.tell("creating topic " + topic.name() + " on the brokers " + topic.assignment());
                 admins.create(topic, cluster.isOwn(), made);
             }
             conditions.awaitAgreedFullIsr(SETTLE_S);
-            sampler.start();
+            if (guard != StopGuard.NONE) {
+                journal.tell("asking safe-to-stop for each step");
+                guard.rehearse(drill.steps(), new NodeFinder(cluster, admins)::find);
+            }
+            journal.tell("starting producers and consumers");
+            sampler.start(cluster.isKafka());
             try {
                 load.start();
             } catch (DrillException e) {
                 load.abandon();
                 throw e;
             }
-            startMs = System.currentTimeMillis();
-            tell("the load is running");
+            startMs = journal.loadRuns();
             boolean healed = faults(injector, conditions);
             return reckon(load, injector, sampler, () -> {
                 if (injector.isClosed()) {
@@ -115,6 +121,7 @@ final class DrillRun {
 
     /** Removes the drill's topics and groups from a cluster that keeps running. */
     private void cleanUp(Admins admins, Load load) {
+        journal.tell("deleting the topics and groups of the drill");
         try {
             load.stopReading();
         } finally {
@@ -136,7 +143,7 @@ final class DrillRun {
                 try {
                     part.run();
                 } catch (RuntimeException e) {
-                    tell("PROBLEM during the clean-up: " + e.getMessage());
+                    journal.tell("PROBLEM during the clean-up: " + e.getMessage());
                 }
             }
         }
@@ -145,17 +152,14 @@ final class DrillRun {
     /** Carries out the steps and undoes them; returns true if everything could be undone. */
     private boolean faults(FaultInjector injector, Conditions conditions) {
         conditions.rememberLeaders();
-        boolean done = attempt("the steps", () -> {
-            for (Step step : drill.steps()) {
-                waitUntil(startMs + step.atMs());
-                injector.run(step);
-            }
-        });
+        boolean done = attempt("the steps", () -> Schedule.run(drill.steps(), startMs, injector::run));
         if (done) {
+            journal.tell("all steps are done; the load runs for " + drill.lengthMs() / 1000.0 + " s at least");
             // Faults that no step has undone last until the planned end of the load.
-            waitUntil(startMs + drill.lengthMs());
+            Schedule.waitUntil(startMs + drill.lengthMs());
         }
         boolean healed = attempt("healing", injector::heal);
+        journal.tell("waiting until all replicas are in sync and every partition acknowledges");
         attempt("settling", () -> {
             conditions.awaitAgreedFullIsr(SETTLE_S);
             Waiting.until("acks of every partition", SETTLE_S, conditions.acks());
@@ -164,55 +168,43 @@ final class DrillRun {
         return healed;
     }
 
-    private static void waitUntil(long timeMs) {
-        Waiting.seconds(Math.max(0, timeMs - System.currentTimeMillis()) / 1000.0);
-    }
-
     /** @param cleaning runs after everything has been examined */
     private DrillOutcome reckon(Load load, FaultInjector injector, Sampler sampler, Runnable cleaning) {
         attempt("ending the load", load::finishWriting);
-        tell("the load has ended; reading everything back");
+        journal.tell("the load has ended; reading everything back");
         Map<TopicPartition, List<ReadRecord>> records = new HashMap<>();
         attempt("reading back", () -> records.putAll(load.readBack()));
         problems.addAll(load.failures());
         sampler.close();
         Reckoning reckoning = new Reckoning();
-        Map<TopicPartition, Promises> promises = new HashMap<>();
-        for (TopicPartition partition : partitions) {
-            Promises of = load.promises(partition, records.getOrDefault(partition, List.of()));
-            promises.put(partition, of);
-            reckoning.add(of);
-        }
-        found.putAll(reckoning.counts());
-        examples.putAll(reckoning.examples());
-        found.put(Measure.DIED, (long) injector.died().size());
         List<Fault> faults = injector.faults();
+        long repairedMs = injector.lastRepairMs() > 0
+                ? injector.lastRepairMs()
+                : faults.stream().mapToLong(Fault::endMs).max().orElse(startMs);
+        journal.tell("reading the changes of leaders and ISRs");
         TreeMap<String, DrillOutcome.Partition> shown = new TreeMap<>();
         for (TopicPartition partition : partitions) {
-            shown.put(partition.toString(), partition(load, sampler, promises.get(partition)));
+            Promises promises = load.promises(partition, records.getOrDefault(partition, List.of()));
+            reckoning.add(promises);
+            shown.put(partition.toString(), partition(load, sampler, promises, faults, repairedMs));
         }
-        found.put(Measure.CHANGES, changesUnderLoad(shown));
-        measureTimes(shown, faults, injector.lastRepairMs());
+        found.putAll(PartitionMeasures.together(
+                shown.values().stream().map(DrillOutcome.Partition::found).toList()));
+        examples.putAll(reckoning.examples());
+        found.put(Measure.DIED, (long) injector.died().size());
+        List<TakeOver> takeOvers =
+                takeOvers(shown.get(partitions.get(0).toString()).changes());
         stopAndCompare(shown, records);
-        List<Change> changes = outcome(shown, faults, reckoning).changes();
-        found.put(
-                Measure.UNEXPLAINED,
-                changes.stream()
-                        .filter(change -> ChangeCause.of(change, faults).isEmpty())
-                        .count());
         cleaning.run();
-        return outcome(shown, faults, reckoning);
-    }
-
-    /** Returns the outcome as far as it is known. */
-    private DrillOutcome outcome(
-            TreeMap<String, DrillOutcome.Partition> shown, List<Fault> faults, Reckoning reckoning) {
+        journal.tell("the drill has ended");
         return new DrillOutcome(
                 drill,
+                journal.record(version),
                 cluster.isKafka(),
                 startMs,
                 endMs,
                 faults,
+                takeOvers,
                 shown,
                 found,
                 examples,
@@ -222,7 +214,20 @@ final class DrillRun {
                 reckoning.ackedOne());
     }
 
-    private DrillOutcome.Partition partition(Load load, Sampler sampler, Promises promises) {
+    /** @param first changes of the drill's first partition, beginning with its creation */
+    private List<TakeOver> takeOvers(List<Change> first) {
+        List<TakeOver> takeOvers = new ArrayList<>();
+        if (!cluster.isKafka() && !first.isEmpty()) {
+            attempt("reading the take-overs of controllers", () -> {
+                takeOvers.addAll(new MetadataLog(cluster).takeOvers(first.get(0).index()));
+                found.put(Measure.TAKE_OVERS, (long) takeOvers.size());
+            });
+        }
+        return takeOvers;
+    }
+
+    private DrillOutcome.Partition partition(
+            Load load, Sampler sampler, Promises promises, List<Fault> faults, long repairedMs) {
         TopicPartition id = promises.partition();
         List<Change> changes = new ArrayList<>();
         if (cluster.isKafka()) {
@@ -239,8 +244,18 @@ final class DrillRun {
             // All records were written before the end of the load: silence after that is no outage.
             until = Math.min(endMs, java.util.Arrays.stream(ackMs).max().orElse(endMs));
         }
+        Availability availability = Availability.of(ackMs, startMs, until);
+        List<Change> judged = changes.stream()
+                .filter(change -> !cluster.isKafka() || change.before() == null || change.timeMs() >= startMs)
+                .toList();
         return new DrillOutcome.Partition(
-                id, changes, sampler.marks(id), ackMs, Availability.of(ackMs, startMs, until));
+                id,
+                changes,
+                sampler.marks(id),
+                ackMs,
+                until,
+                availability,
+                PartitionMeasures.of(promises, availability, judged, faults, repairedMs));
     }
 
     private static List<Change> seen(Sampler sampler, TopicPartition partition) {
@@ -249,60 +264,24 @@ final class DrillRun {
                 .toList();
     }
 
-    private void measureTimes(Map<String, DrillOutcome.Partition> shown, List<Fault> faults, long lastRepairMs) {
-        found.put(
-                Measure.UNAVAILABLE_MS,
-                shown.values().stream()
-                        .mapToLong(partition -> partition.availability().gapMs())
-                        .max()
-                        .orElse(0));
-        long since = lastRepairMs > 0
-                ? lastRepairMs
-                : faults.stream().mapToLong(Fault::endMs).max().orElse(startMs);
-        boolean full = shown.values().stream()
-                .allMatch(partition -> !partition.changes().isEmpty()
-                        && isFull(partition.changes().get(partition.changes().size() - 1)));
-        if (full) {
-            long last = shown.values().stream()
-                    .flatMap(partition -> partition.changes().stream())
-                    .filter(change -> isFull(change) && change.before() != null && ChangeCause.isNeeded(change))
-                    .mapToLong(Change::timeMs)
-                    .max()
-                    .orElse(since);
-            found.put(Measure.FULL_ISR_MS, Math.max(0, last - since));
-        }
-    }
-
-    /**
-     * Counts all changes, whatever their times: the drill may have changed the clock of the controller that wrote them.
-     */
-    private static long changesUnderLoad(Map<String, DrillOutcome.Partition> shown) {
-        return shown.values().stream()
-                .flatMap(partition -> partition.changes().stream())
-                .filter(ChangeCause::isNeeded)
-                .count();
-    }
-
-    private static boolean isFull(Change change) {
-        return change.after().isr().size() == change.after().replicas().size();
-    }
-
     private void stopAndCompare(
             Map<String, DrillOutcome.Partition> shown, Map<TopicPartition, List<ReadRecord>> readBack) {
         if (cluster.isOwn()) {
-            tell("stopping the cluster, comparing replicas and metadata");
+            journal.tell("stopping the cluster, comparing replicas and metadata");
             attempt("stopping", cluster::down);
         } else {
+            journal.tell("comparing replicas and metadata");
             if (!drill.cluster().settings().isEmpty()) {
                 notes.add("The cluster's own settings held, not those of the file.");
             }
-            notes.add("The cluster keeps running: its replicas were compared up to the high watermark on disk.");
+            notes.add(
+                    "The cluster keeps running: its replicas were compared up to the last record that was read back.");
         }
         attempt("comparing replicas", () -> compare(shown, readBack));
         if (cluster.isKafka()) {
             notes.add(
                     "Kafka's metadata log is not read: changes are those that a client sees ten times a second, without"
-                            + " their causes.");
+                            + " their causes, and take-overs of controllers are unknown.");
         } else {
             attempt("checking the metadata logs", () -> {
                 List<String> damages = new MetadataLog(cluster).damages();
@@ -313,7 +292,7 @@ final class DrillRun {
     }
 
     private void compare(Map<String, DrillOutcome.Partition> shown, Map<TopicPartition, List<ReadRecord>> readBack) {
-        ReplicaComparison comparison = new ReplicaComparison(cluster::directory);
+        ReplicaComparison comparison = new ReplicaComparison(cluster::directoryWith);
         shown.values()
                 .forEach(partition -> comparison.add(partition, readBack.getOrDefault(partition.id(), List.of())));
         comparison.count().ifPresent(count -> found.put(Measure.REPLICAS_DIFFER, count));
@@ -333,14 +312,9 @@ final class DrillRun {
         } catch (DrillException | KafkaException | UncheckedIOException e) {
             String problem = what + ": " + e.getMessage();
             problems.add(problem);
-            tell("PROBLEM " + problem);
+            journal.tell("PROBLEM " + problem);
             return false;
         }
-    }
-
-    private void tell(String line) {
-        out.accept(String.format(
-                java.util.Locale.ROOT, "[%6.1f s] %s", (System.currentTimeMillis() - startMs) / 1000.0, line));
     }
 
     /** Throws DrillException, before anything is changed, if a running cluster does not have what the drill needs. */
@@ -348,7 +322,7 @@ final class DrillRun {
         if (cluster.isOwn()) {
             return;
         }
-        int needed = drill.cluster().brokers();
+
         boolean own = !drill.cluster().diskMb().isEmpty()
                 || drill.cutsNetworks()
                 || drill.jumpsClocks()
@@ -356,18 +330,8 @@ final class DrillRun {
                 || drill.steps().stream().anyMatch(step -> step.action().destroys());
         if (own) {
             throw new DrillException(
-                    "this drill changes disks, networks or clocks, which it can do only in a cluster of its own");
-        }
-        Set<Integer> missing = new TreeSet<>();
-        IntStream.rangeClosed(1, needed).forEach(missing::add);
-        drill.steps().stream()
-                .map(Step::node)
-                .filter(node -> node.matches("[0-9]+"))
-                .map(Integer::valueOf)
-                .forEach(missing::add);
-        missing.removeAll(cluster.nodes());
-        if (!missing.isEmpty()) {
-            throw new DrillException("this drill needs the nodes " + missing + ", which the cluster does not have");
+                    "this drill changes disks, networks or clocks, which it can do only in a cluster of its own;"
+                            + " in a running cluster, pause makes a node as silent as unplug");
         }
     }
 }

@@ -7,14 +7,10 @@ import io.tidemark.drill.judge.PartitionStateView;
 import io.tidemark.drill.judge.Survival;
 import io.tidemark.drill.plan.Action;
 import io.tidemark.drill.plan.Step;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,12 +27,12 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class FaultInjector {
     private static final int SETTLE_S = 90;
-    private static final byte[] GARBAGE = "damaged by a drill".getBytes(java.nio.charset.StandardCharsets.UTF_8);
 
     private final DrillCluster cluster;
     private final Admins admins;
     private final NodeFinder finder;
     private final Survival survival;
+    private final StopGuard guard;
     private final Conditions conditions;
     private final Consumer<String> tell;
     private final Set<Integer> down = new TreeSet<>();
@@ -46,7 +42,7 @@ final class FaultInjector {
     private final Set<Integer> damaged = new TreeSet<>();
     private final Set<Integer> died = new TreeSet<>();
     private final Set<Integer> allDied = new TreeSet<>();
-    private final Map<String, Set<Integer>> named = new HashMap<>();
+
     private final FaultLog faults = new FaultLog();
     private Map<String, PartitionStateView> lastSeen;
     private long lastRepairMs;
@@ -61,48 +57,64 @@ final class FaultInjector {
 
     /** @param tell receives a line about each step */
     FaultInjector(
-            DrillCluster cluster, Admins admins, Survival survival, Conditions conditions, Consumer<String> tell) {
+            DrillCluster cluster,
+            Admins admins,
+            Survival survival,
+            StopGuard guard,
+            Conditions conditions,
+            Consumer<String> tell) {
         this.cluster = cluster;
         this.admins = admins;
         this.finder = new NodeFinder(cluster, admins);
         this.hindrances = new Hindrances(cluster.surroundings());
         this.survival = survival;
+        this.guard = guard;
         this.conditions = conditions;
         this.tell = tell;
-        cluster.nodes().stream().filter(node -> !cluster.runs(node)).forEach(absent::add);
+        absent.addAll(cluster.nodes());
+        absent.removeAll(cluster.running());
         admins.lookWhileWaiting(this::stopIfClosed);
     }
 
-    /** Throws DrillException if the step fails or is refused. */
-    void run(Step step) {
+    /**
+     * Carries out a step; throws DrillException if it fails or is refused.
+     *
+     * @return undoes the step on the nodes where no later step has; any thread may run it
+     */
+    Runnable run(Step step) {
         if (step.action() == Action.AWAIT) {
             tell.accept(step.words());
             conditions.await(step);
-            return;
+            tell.accept("the condition " + step.argument("until") + " holds");
+            return () -> {};
         }
-        doNow(step);
+        Set<Integer> affected = doNow(step);
+        return () -> step.action().remedy().ifPresent(remedy -> undo(remedy, affected, step.line()));
     }
 
-    private synchronized void doNow(Step step) {
-        stopIfClosed();
-        Set<Integer> nodes = step.node().isEmpty() ? targetsWithout(step) : finder.find(step.node(), named);
-        if (!step.as().isEmpty()) {
-            named.put(step.as(), nodes);
+    private synchronized void undo(Action remedy, Set<Integer> affected, int line) {
+        if (!affected.isEmpty()) {
+            doNow(new Step(0, remedy, ids(new TreeSet<>(affected)), "", Map.of(), line));
         }
+    }
+
+    /** Returns a view of the nodes on which the step is in effect. */
+    private synchronized Set<Integer> doNow(Step step) {
+        stopIfClosed();
+        Set<Integer> nodes = step.node().isEmpty() ? targetsWithout(step) : finder.find(step);
         check(step, nodes);
         conditions.remember(step);
         if (step.harms() && leavesNobody(nodes)) {
             // After this step no broker can answer, and a later step may need the state of the partitions.
             partitions();
         }
-        String words = step.words() + (step.node().isEmpty() ? "" : " (" + ids(nodes) + ")");
+        String words = step.words() + (step.node().matches("[0-9, ]*") ? "" : " (" + ids(nodes) + ")");
         tell.accept(words);
         boolean isFault = !step.action().undoes() && step.action() != Action.NOTE;
-        if (isFault) {
-            faults.begin(step.action(), nodes, about(step), words);
-        }
+        Set<Integer> affected = isFault ? faults.begin(step.action(), nodes, about(step), words) : Set.of();
         try {
             act(step, nodes);
+            return affected;
         } finally {
             if (isFault && !step.action().lasts()) {
                 faults.endLast();
@@ -138,6 +150,9 @@ final class FaultInjector {
         survival.refusal(step, nodes, gone(), damaged, this::partitions).ifPresent(reason -> {
             throw new DrillException(step.words() + " is refused: " + reason);
         });
+        if (step.harms() && action != Action.ROLL) {
+            guard.await(step, nodes, gone(), this::isClosed);
+        }
     }
 
     private boolean leavesNobody(Set<Integer> nodes) {
@@ -195,6 +210,7 @@ final class FaultInjector {
             }
             case ROLL ->
                 nodes.forEach(node -> {
+                    guard.await(step, Set.of(node), gone(), this::isClosed);
                     stopIfClosed();
                     end(Set.of(node), "TERM");
                     start(Set.of(node));
@@ -229,7 +245,7 @@ final class FaultInjector {
     /** Returns those of the nodes that have a process; throws DrillException if none has. */
     private Set<Integer> running(Set<Integer> nodes) {
         Set<Integer> running = new TreeSet<>(nodes);
-        running.removeIf(node -> !cluster.runs(node));
+        running.retainAll(cluster.running());
         if (running.isEmpty()) {
             throw new DrillException(
                     nodes.size() == 1
@@ -248,10 +264,12 @@ final class FaultInjector {
             // A paused process handles SIGTERM only after SIGCONT.
             Set<Integer> still = new TreeSet<>(nodes);
             still.retainAll(paused);
+            still.retainAll(cluster.running());
             cluster.signal(still, "CONT");
         }
         noLongerPaused(nodes);
         cluster.awaitGone(nodes);
+        tell.accept("the process has ended: " + ids(nodes));
     }
 
     private void noLongerPaused(Set<Integer> nodes) {
@@ -266,9 +284,10 @@ final class FaultInjector {
         lastRepairMs = System.currentTimeMillis();
         try {
             cluster.start(nodes);
+            tell.accept("ready: " + ids(nodes));
         } finally {
             Set<Integer> up = new TreeSet<>(nodes);
-            up.removeIf(node -> !cluster.runs(node));
+            up.retainAll(cluster.running());
             down.removeAll(up);
             damaged.removeAll(up);
             died.removeAll(up);
@@ -313,17 +332,7 @@ final class FaultInjector {
             throw new DrillException("node " + node + " has no file " + file);
         }
         damaged.add(node);
-        try {
-            if (!overwrite) {
-                Files.delete(path);
-                return;
-            }
-            try (RandomAccessFile bytes = new RandomAccessFile(path.toFile(), "rw")) {
-                bytes.write(GARBAGE);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Disks.damage(path, overwrite);
     }
 
     /**
@@ -376,8 +385,9 @@ final class FaultInjector {
 
     /** Records nodes whose process ended although the drill did not stop it. */
     private void noteDied() {
+        Set<Integer> running = cluster.running();
         for (int node : cluster.nodes()) {
-            if (!down.contains(node) && !absent.contains(node) && !cluster.runs(node) && died.add(node)) {
+            if (!down.contains(node) && !absent.contains(node) && !running.contains(node) && died.add(node)) {
                 tell.accept("the process of node " + node + " ended without being told to");
                 allDied.add(node);
                 noLongerPaused(Set.of(node));

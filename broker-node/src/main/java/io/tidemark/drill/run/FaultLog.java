@@ -3,6 +3,7 @@ package io.tidemark.drill.run;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.plan.Action;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,9 +35,14 @@ final class FaultLog {
         }
     }
 
-    /** @param partition as in {@link Fault} */
-    void begin(Action action, Set<Integer> nodes, String partition, String words) {
-        faults.add(new Open(action, nodes, partition, words));
+    /**
+     * @param partition as in {@link Fault}
+     * @return a view of the nodes on which the fault has not been undone
+     */
+    Set<Integer> begin(Action action, Set<Integer> nodes, String partition, String words) {
+        Open fault = new Open(action, nodes, partition, words);
+        faults.add(fault);
+        return Collections.unmodifiableSet(fault.left);
     }
 
     /** Ends the fault that began last. */

@@ -4,6 +4,7 @@ import io.tidemark.drill.plan.Action;
 import io.tidemark.drill.plan.Step;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
 /** Applies and removes faults of running nodes: cables that are pulled or bad, slow disks, and clocks that jump. */
 final class Hindrances {
@@ -53,7 +54,7 @@ final class Hindrances {
                 if (sparesClients(step)) {
                     impair(step, nodes, Network.Quality.CUT);
                 } else {
-                    nodes.forEach(node -> surroundings.network().unplug(cable(step), node));
+                    eachCable(step, nodes, surroundings.network()::unplug);
                 }
             }
             case CUT -> {
@@ -84,14 +85,17 @@ final class Hindrances {
 
     private void impair(Step step, Set<Integer> nodes, Network.Quality quality) {
         String way = step.arguments().getOrDefault("way", "both");
-        nodes.forEach(node -> surroundings
-                .network()
-                .impair(
-                        cable(step),
-                        node,
-                        way.equals("out") ? Network.Quality.GOOD : quality,
-                        way.equals("in") ? Network.Quality.GOOD : quality,
-                        sparesClients(step)));
+        eachCable(
+                step,
+                nodes,
+                (cable, node) -> surroundings
+                        .network()
+                        .impair(
+                                cable,
+                                node,
+                                way.equals("out") ? Network.Quality.GOOD : quality,
+                                way.equals("in") ? Network.Quality.GOOD : quality,
+                                sparesClients(step)));
     }
 
     void end(Action action, Set<Integer> nodes) {
@@ -129,7 +133,9 @@ final class Hindrances {
         return step.argument("from").equals("other-brokers");
     }
 
-    private static Network.Cable cable(Step step) {
-        return step.argument("from").equals("controllers") ? Network.Cable.CONTROLLERS : Network.Cable.BROKERS;
+    private static void eachCable(Step step, Set<Integer> nodes, BiConsumer<Network.Cable, Integer> fault) {
+        for (int node : nodes) {
+            Network.cables(step.argument("from"), node).forEach(cable -> fault.accept(cable, node));
+        }
     }
 }

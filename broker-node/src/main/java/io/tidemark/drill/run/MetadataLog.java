@@ -1,11 +1,10 @@
 package io.tidemark.drill.run;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.PartitionStateView;
+import io.tidemark.drill.judge.TakeOver;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -15,7 +14,6 @@ import org.apache.kafka.common.TopicPartition;
  * logs agree.
  */
 final class MetadataLog {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final DrillCluster cluster;
 
@@ -33,7 +31,7 @@ final class MetadataLog {
         }
         List<Change> changes = new ArrayList<>();
         for (String line : ended.out().lines().toList()) {
-            JsonNode row = json(line);
+            JsonNode row = Tool.json(line);
             JsonNode after = row.path("after");
             if (after.isObject()) {
                 changes.add(new Change(
@@ -52,21 +50,52 @@ final class MetadataLog {
         return changes;
     }
 
+    /** Returns the elections of an active controller after the entry with this index. */
+    List<TakeOver> takeOvers(long index) {
+        Tool.Ended ended = cluster.metadataLog("dump", "--json", "--from", Long.toString(index));
+        if (ended.status() != 0) {
+            throw new DrillException(
+                    "cannot read the metadata log: " + ended.err().strip());
+        }
+        List<TakeOver> takeOvers = new ArrayList<>();
+        long term = Long.MAX_VALUE;
+        int active = -1;
+        for (String line : ended.out().lines().toList()) {
+            JsonNode row = Tool.json(line);
+            int controller = row.path("cause").path("controller").asInt(-1);
+            if (controller < 0) {
+                continue;
+            }
+            if (row.path("term").asLong() > term) {
+                takeOvers.add(new TakeOver(
+                        row.path("timestampMs").asLong(),
+                        active,
+                        controller,
+                        row.path("term").asLong()));
+            }
+            term = row.path("term").asLong();
+            active = controller;
+        }
+        return takeOvers;
+    }
+
     /**
-     * Returns the damages found in the logs of the controllers, which are read from their directories; empty if there
-     * are none.
+     * Returns the damages in the logs of the controllers; empty if there are none. The drill's own cluster has stopped, so
+     * its directories are read. The controllers of a running cluster are asked.
      */
     List<String> damages() {
         List<String> words = new ArrayList<>();
-        cluster.controllers()
-                .forEach(node ->
-                        words.addAll(List.of("--dir", cluster.directory(node).toString())));
+        if (cluster.isOwn()) {
+            cluster.controllers()
+                    .forEach(node -> words.addAll(
+                            List.of("--dir", cluster.directory(node).toString())));
+        }
         words.addAll(List.of("verify", "--json"));
         Tool.Ended ended = cluster.metadataLog(words.toArray(String[]::new));
         List<String> damages = new ArrayList<>();
         boolean sound = false;
         for (String line : ended.out().lines().toList()) {
-            JsonNode row = json(line);
+            JsonNode row = Tool.json(line);
             sound |= row.path("sound").asBoolean(false);
             if (row.path("finding").asText().equals("DAMAGE")) {
                 damages.add(row.path("what").asText());
@@ -91,13 +120,5 @@ final class MetadataLog {
         List<Integer> ids = new ArrayList<>();
         array.forEach(id -> ids.add(id.asInt()));
         return ids;
-    }
-
-    private static JsonNode json(String line) {
-        try {
-            return JSON.readTree(line);
-        } catch (JsonProcessingException e) {
-            throw new DrillException("the metadata log tool reports: " + line, e);
-        }
     }
 }

@@ -73,6 +73,14 @@ final class Network implements AutoCloseable {
         }
     }
 
+    /** Returns the cables of a node that a step means by its argument {@code from}. */
+    static List<Cable> cables(String from, int node) {
+        if (from.equals("controllers") || isController(node)) {
+            return List.of(Cable.CONTROLLERS);
+        }
+        return from.equals("all") ? List.of(Cable.values()) : List.of(Cable.BROKERS);
+    }
+
     /** Returns the address on which a node listens. */
     String address(int node) {
         return isController(node) ? address(Cable.CONTROLLERS, node) : address(Cable.BROKERS, node);

@@ -4,6 +4,8 @@ import io.tidemark.drill.DrillException;
 import io.tidemark.drill.PartitionView;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.NodeWords;
+import io.tidemark.drill.plan.Step;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,22 +18,29 @@ final class NodeFinder {
 
     private final DrillCluster cluster;
     private final Admins admins;
+    private final Map<String, Set<Integer>> named = new HashMap<>();
 
     NodeFinder(DrillCluster cluster, Admins admins) {
         this.cluster = cluster;
         this.admins = admins;
     }
 
-    /**
-     * Returns the nodes; throws DrillException if no node matches.
-     *
-     * @param named nodes to which earlier steps gave a name
-     */
-    Set<Integer> find(String words, Map<String, Set<Integer>> named) {
+    /** Returns the nodes of a step, and remembers the name that it gives them. Throws DrillException if no node matches. */
+    Set<Integer> find(Step step) {
+        Set<Integer> nodes = new TreeSet<>();
+        step.nodeWords().forEach(words -> nodes.addAll(find(words)));
+        if (!step.as().isEmpty()) {
+            named.put(step.as(), nodes);
+        }
+        return nodes;
+    }
+
+    private Set<Integer> find(String words) {
         NodeWords meant = NodeWords.of(words, named.keySet());
         Set<Integer> nodes = switch (meant.kind()) {
             case NAME -> named.get(meant.argument());
             case ID -> Set.of(Integer.valueOf(meant.argument()));
+            case PLACE -> cluster.layout().places().get(meant.argument());
             case ALL_BROKERS -> cluster.brokers();
             case ALL_CONTROLLERS -> cluster.controllers();
             case ALL_NODES -> new TreeSet<>(cluster.nodes());
@@ -46,7 +55,7 @@ final class NodeFinder {
         if (nodes.isEmpty()) {
             throw new DrillException("no node matches '" + words + "' now");
         }
-        return new TreeSet<>(nodes);
+        return nodes;
     }
 
     private int actingController() {

@@ -8,17 +8,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.TopicPartition;
 
 /** Compares the in-sync replicas of a drill's partitions, and records which could not be compared. */
 final class ReplicaComparison {
-    private final IntFunction<Path> directories;
+    private final BiFunction<Integer, TopicPartition, Path> directories;
     private final List<String> differences = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
 
-    /** @param directories data directories of the brokers, by id */
-    ReplicaComparison(IntFunction<Path> directories) {
+    /** @param directories returns a directory that has the folder of a broker's replica */
+    ReplicaComparison(BiFunction<Integer, TopicPartition, Path> directories) {
         this.directories = directories;
     }
 
@@ -38,7 +39,7 @@ final class ReplicaComparison {
                 .get(partition.changes().size() - 1)
                 .after()
                 .isr()
-                .forEach(broker -> replicas.put(broker, directories.apply(broker)));
+                .forEach(broker -> replicas.put(broker, directories.apply(broker, partition.id())));
         long mark = ReplicaFiles.mark(replicas, partition.id(), readBack);
         if (mark == 0 && partition.ackMs().length > 0) {
             problems.add("replicas of " + partition.id()

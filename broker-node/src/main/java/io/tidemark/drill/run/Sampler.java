@@ -1,6 +1,7 @@
 package io.tidemark.drill.run;
 
 import io.tidemark.drill.DrillException;
+import io.tidemark.drill.Waiting;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.PartitionStateView;
 import java.util.ArrayList;
@@ -8,8 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -24,34 +24,61 @@ final class Sampler implements AutoCloseable {
     private final Map<TopicPartition, TreeMap<Long, Long>> marks = new HashMap<>();
     private final Map<TopicPartition, PartitionStateView> seen = new HashMap<>();
     private final List<Change> changes = new ArrayList<>();
-    private final Thread thread = new Thread(this::sample, "sampler");
+    private final Map<TopicPartition, KafkaFuture<Long>> asked = new HashMap<>();
+    private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
 
     Sampler(String bootstrap, List<TopicPartition> partitions) {
         this.admins = new Admins(bootstrap);
         this.partitions = List.copyOf(partitions);
         partitions.forEach(partition -> marks.put(partition, new TreeMap<>()));
-        thread.setDaemon(true);
     }
 
-    void start() {
+    /** @param states true if leaders and ISRs are sampled too */
+    void start(boolean states) {
+        repeat(this::sampleHighWatermarks);
+        if (states) {
+            repeat(this::sampleStates);
+        }
+    }
+
+    private void repeat(Runnable sample) {
+        Thread thread = new Thread(
+                () -> {
+                    while (!stopping) {
+                        sample.run();
+                        Waiting.seconds(EVERY_MS / 1000.0);
+                    }
+                },
+                "sampler");
+        thread.setDaemon(true);
+        threads.add(thread);
         thread.start();
     }
 
-    private void sample() {
-        List<String> topics =
-                partitions.stream().map(TopicPartition::topic).distinct().toList();
-        while (!stopping) {
-            long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(EVERY_MS);
-            try {
-                admins.look(topics).forEach((partition, view) -> noteView(partition, FaultInjector.state(view)));
-                long asked = System.currentTimeMillis();
-                admins.highWatermarks(partitions).forEach((partition, mark) -> noteMark(asked, partition, mark));
-            } catch (DrillException e) {
-                // No broker answers now; the gap in the samples shows it.
-                next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(EVERY_MS);
-            }
-            LockSupport.parkNanos(next - System.nanoTime());
+    /** Asks for each partition separately, so that a silent leader leaves no gap in the samples of other partitions. */
+    private void sampleHighWatermarks() {
+        asked.values().removeIf(KafkaFuture::isDone);
+        for (TopicPartition partition : partitions) {
+            asked.computeIfAbsent(
+                    partition,
+                    id -> admins.highWatermark(id).whenComplete((mark, failure) -> {
+                        if (failure == null) {
+                            noteMark(System.currentTimeMillis(), id, mark);
+                        }
+                    }));
+        }
+    }
+
+    private void sampleStates() {
+        try {
+            admins.look(partitions.stream()
+                            .map(TopicPartition::topic)
+                            .distinct()
+                            .toList())
+                    .forEach((partition, view) -> noteView(partition, FaultInjector.state(view)));
+        } catch (DrillException e) {
+            // No broker answers now, so the last known states stay.
         }
     }
 
@@ -79,7 +106,9 @@ final class Sampler implements AutoCloseable {
     public void close() {
         stopping = true;
         try {
-            thread.join(10_000);
+            for (Thread thread : threads) {
+                thread.join(10_000);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

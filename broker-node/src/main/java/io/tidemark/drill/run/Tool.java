@@ -1,5 +1,8 @@
 package io.tidemark.drill.run;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.drill.DrillException;
 import java.io.File;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs a command and returns its output. */
 final class Tool {
     private static final int LIMIT_S = 180;
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private Tool() {}
 
@@ -52,6 +56,15 @@ final class Tool {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new DrillException("interrupted", e);
+        }
+    }
+
+    /** Parses the output of a command; throws DrillException if it is not JSON. */
+    static JsonNode json(String output) {
+        try {
+            return JSON.readTree(output);
+        } catch (JsonProcessingException e) {
+            throw new DrillException("a script printed no JSON: " + output, e);
         }
     }
 }

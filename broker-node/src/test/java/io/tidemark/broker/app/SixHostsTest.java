@@ -92,6 +92,8 @@ class SixHostsTest {
         List<String> acked = new ArrayList<>(client("write", "0", "300", "orders", "3"));
         assertThat(acked).hasSize(300);
 
+        drillRunsOverSshBesideTheTopicOfTheSameName();
+
         long before = process(2);
         Run rolled = succeeds("roll", "2");
         assertThat(rolled.output()).contains("node 2 is safe to stop", "rolled 1 nodes", "restarted, healthy after");
@@ -130,6 +132,37 @@ class SixHostsTest {
         Run down = succeeds("down");
         assertThat(down.output().lines()).hasSize(6).allMatch(line -> line.startsWith("stopped: "));
         assertThat(cluster("stop", "2").output()).contains("10.99.0.5: ", "node 2 is not running");
+    }
+
+    private void drillRunsOverSshBesideTheTopicOfTheSameName() throws Exception {
+        Path file = Files.writeString(directory.resolve("rack.yaml"), """
+                name: rack
+                promise: The loss of a rack and of a controller's machine loses nothing.
+                cluster: {topics: [{name: orders}]}
+                workload: {producers: [{name: steady, acks: all, rate: 50}]}
+                steps: [{at: 0s, do: kill, node: [rack r1, host 10.99.0.3], for: 1s}]
+                length: 1s
+                expect: {unexplained: any}
+                """);
+        long before = process(1);
+
+        Run drill = script(
+                "drill.sh",
+                List.of(
+                        "run",
+                        file.toString(),
+                        "--cluster-id",
+                        succeeds("cluster-id").output().strip(),
+                        "--cluster-data",
+                        directory.resolve("operator").toString(),
+                        "--report",
+                        directory.toString()));
+
+        assertThat(drill.status()).as(drill.output()).isZero();
+        assertThat(drill.output())
+                .contains("cluster six (inventory ", "ready: 1, 103", "ok  replicas-differ", "ok  metadata-differs");
+        assertThat(process(1)).isNotEqualTo(before);
+        assertThat(succeeds("wait-healthy").output()).contains("3 brokers, 3 partitions");
     }
 
     private Path installation(int machine) {
@@ -180,7 +213,7 @@ class SixHostsTest {
             lines.add(
                     n <= 3
                             ? "10" + n + " controller 10.99.0." + n + " 19101 controller"
-                            : n - 3 + " broker 10.99.0." + n + " 19092 broker");
+                            : n - 3 + " broker 10.99.0." + n + " 19092 broker broker.rack=r" + (n - 3));
         }
         lines.add("set all default.replication.factor=3");
         lines.add("set all min.insync.replicas=2");
@@ -247,25 +280,32 @@ class SixHostsTest {
 
     /** The operator's script, on the operator's machine. */
     private Run cluster(String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                "ip",
-                "netns",
-                "exec",
-                lab + "-0",
-                SCRIPTS.resolve("cluster.sh").toString(),
-                "--inventory",
-                directory.resolve("six.conf").toString(),
-                "--data",
-                directory.resolve("operator").toString()));
-        command.addAll(List.of(arguments));
+        List<String> all =
+                new ArrayList<>(List.of("--data", directory.resolve("operator").toString()));
+        all.addAll(List.of(arguments));
+        return script("cluster.sh", all);
+    }
+
+    private Run script(String name, List<String> arguments) throws Exception {
+        List<String> command = new ArrayList<>(
+                List.of("ip", "netns", "exec", lab + "-0", SCRIPTS.resolve(name).toString()));
+        command.addAll(arguments);
         return run(
                 Map.of(
-                        "TIDEMARK_NAMED", "yes",
-                        "TIDEMARK_CLASSPATH", System.getProperty("java.class.path"),
-                        "TIDEMARK_SSH_OPTS", "-F none",
-                        "TIDEMARK_SSH_TIMEOUT_S", "2",
-                        "TIDEMARK_SSH_CONTROL_DIR", connections.toString(),
-                        "TIDEMARK_JVM_OPTS", "-XX:TieredStopAtLevel=1"),
+                        "TIDEMARK_INVENTORY",
+                        directory.resolve("six.conf").toString(),
+                        "TIDEMARK_NAMED",
+                        "yes",
+                        "TIDEMARK_CLASSPATH",
+                        System.getProperty("java.class.path"),
+                        "TIDEMARK_SSH_OPTS",
+                        "-F none",
+                        "TIDEMARK_SSH_TIMEOUT_S",
+                        "2",
+                        "TIDEMARK_SSH_CONTROL_DIR",
+                        connections.toString(),
+                        "TIDEMARK_JVM_OPTS",
+                        "-XX:TieredStopAtLevel=1"),
                 command.toArray(String[]::new));
     }
 

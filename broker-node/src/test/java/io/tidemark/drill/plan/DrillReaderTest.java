@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,8 +56,8 @@ class DrillReaderTest {
         Drill drill = read(SOUND);
         assertThat(drill.name()).isEqualTo("example");
         assertThat(drill.promise()).isEqualTo("It holds in two lines.");
-        assertThat(drill.cluster().brokers()).isEqualTo(3);
-        assertThat(drill.cluster().controllers()).isEqualTo(3);
+        assertThat(drill.cluster().layout().brokers()).containsExactly(1, 2, 3);
+        assertThat(drill.cluster().layout().controllers()).containsExactly(101, 102, 103);
         assertThat(drill.cluster().diskMb()).isEqualTo(Map.of(2, 64));
         assertThat(drill.cluster().settings()).isEqualTo(Map.of("all", Map.of("a.b", "5")));
         assertThat(drill.cluster().topics().get(0).assignment()).containsExactly(List.of(1, 2), List.of(2, 3));
@@ -115,6 +116,11 @@ class DrillReaderTest {
             'set: {x: 1}'               | 'set: {x: 1}, as: y'    | 22 | has no nodes
             'lost: {least: 1}'          | 'lost: {least: 2, most: 1}' | 30 | no number is at least 2 and at most 1
             'lost: {least: 1}'          | 'lost: {}'              | 30 | least, most, or both
+            'given-up: any'             | 'orders-2: {lost: 0}'   | 28 | no partition orders-2
+            'given-up: any'             | 'orders-1: {died: 0}'   | 28 | not for a partition
+            'disks: {2: 64}'            | 'racks: {a: [7]}'       | 9  | unknown node 7
+            'disks: {2: 64}'            | 'racks: {a: [1], b: [1]}' | 9 | in a rack already
+            at: 1.5s                    | 'at: 2s, after: 1s'     | 22 | either at
             """)
     void mistakeIsReportedWithItsLine(String part, String instead, int line, String message) {
         assertThat(SOUND).contains(part);
@@ -183,6 +189,11 @@ class DrillReaderTest {
             do: jump-clock, node: 1, by: -1h                                    | must be a time
             do: jump-clock, node: 1, by: 2000000s                               | -1000000s to 1000000s
             do: restore-clock, node: 1, by: 1s                                  | does not take by
+            do: kill, node: [1, 9]                                              | unknown node 9
+            do: kill, node: []                                                  | kill needs a node
+            do: kill, node: rack a                                              | unknown rack a
+            do: unplug, node: [1, 101], from: brokers                           | from: all
+            do: restart, node: 1, for: 1s                                       | does not take for
             """)
     void mistakeInAFaultIsReportedWithItsLine(String instead, String message) {
         assertThatThrownBy(() -> read(SOUND.replace("do: kill, node: leader of orders-1", instead)))
@@ -216,6 +227,36 @@ class DrillReaderTest {
                 .containsExactly(1, 2, 3);
         assertThatThrownBy(() -> read(instead("do: slow-disk, node: 2, delay: 5ms")))
                 .hasMessageContaining("a disk can be small or slowed, not both");
+    }
+
+    @Test
+    void stepTakesSeveralNodesForATime() {
+        Step step = read(instead("do: unplug, node: [1, 2, 101], from: all, for: 20s"))
+                .steps()
+                .get(0);
+
+        assertThat(step.nodeWords()).containsExactly("1", "2", "101");
+        assertThat(step.words()).isEqualTo("unplug 1, 2, 101 from all for 20000 ms");
+    }
+
+    @Test
+    void runningClusterGivesItsNodesAndRacksAndTopicsGetAPrefix() {
+        Layout layout =
+                new Layout(List.of(1, 2, 3, 40), List.of(7), Map.of("rack a", Set.of(1, 2), "rack b", Set.of(3, 40)));
+        String text =
+                SOUND.replace("node: victim", "node: [rack b, 7]").replace("given-up: any", "orders-1: {changes: 0}");
+
+        Drill drill = DrillReader.read("file.yaml", text, layout, "drill-x-");
+
+        assertThat(drill.cluster().topics().get(0).assignment()).containsExactly(List.of(1, 3), List.of(2, 3));
+        assertThat(drill.steps())
+                .extracting(Step::words)
+                .containsExactly(
+                        "kill leader of drill-x-orders-1",
+                        "configure topic drill-x-orders set x=1",
+                        "start rack b, 7",
+                        "reassign partition drill-x-orders-0 to 3,1");
+        assertThat(drill.expectedOf("drill-x-orders-1", false)).containsOnlyKeys(Measure.CHANGES);
     }
 
     private static String instead(String step) {

@@ -8,6 +8,7 @@ import io.tidemark.drill.judge.Availability;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.PartitionStateView;
+import io.tidemark.drill.judge.TakeOver;
 import io.tidemark.drill.plan.Action;
 import io.tidemark.drill.plan.Bound;
 import io.tidemark.drill.plan.Drill;
@@ -42,6 +43,7 @@ class ReportsTest {
             workload: {producers: [{name: p, acks: all}]}
             steps: []
             length: 1s
+            expect: {t-0: {repeated: {most: 3}}}
             """);
     private static final PartitionStateView WHOLE = state(1, 1, 2, 3);
 
@@ -60,7 +62,7 @@ class ReportsTest {
     void missingValueDoesNotHoldIfAnythingIsExpected(Measure measure) {
         EnumMap<Measure, Long> found = new EnumMap<>(all(Map.of()));
         found.remove(measure);
-        boolean anything = measure.usual().equals(Bound.ANY);
+        boolean anything = measure.usual().equals(Bound.ANY) && measure != Measure.REPEATED;
         assertThat(outcome(found, 5, List.of(), false).held()).isEqualTo(anything);
         assertThat(outcome(found, 5, List.of(), true).held())
                 .as("on Kafka")
@@ -95,6 +97,38 @@ class ReportsTest {
         assertThat(text)
                 .contains("NOT lost", "UNEXPLAINED", "<- kill 1", "+0.500 s t-0: broker 1 lost")
                 .endsWith(TextReport.summary(outcome(Map.of(Measure.LOST, 2L), 5, List.of())) + "\n");
+    }
+
+    @Test
+    void boundOfOnePartitionDecidesTheVerdict() {
+        assertThat(outcome(all(Map.of(Measure.REPEATED, 3L)), 5, List.of()).held())
+                .isTrue();
+        DrillOutcome missed = outcome(all(Map.of(Measure.REPEATED, 4L)), 5, List.of());
+        assertThat(missed.held()).isFalse();
+        assertThat(TextReport.of(missed)).containsPattern("NOT repeated +4 +expected at most 3 +in t-0 alone");
+    }
+
+    @Test
+    void everyFormatNamesTheRunAndExplainsItsGaps() {
+        DrillOutcome outcome = outcome(all(Map.of()), 5, List.of());
+
+        assertThat(List.of(TextReport.of(outcome), HtmlReport.of(outcome), JsonReport.of(outcome)))
+                .allSatisfy(
+                        report -> assertThat(report)
+                                .contains(
+                                        "1970-01-01T00:16:35Z",
+                                        "Tidemark 9.9",
+                                        "/drills/example.yaml",
+                                        "start 1",
+                                        "during kill 1; broker 2 became leader; 2 of 3 replicas in sync; 1 of 3 replicas in sync"));
+        assertThat(TextReport.of(outcome))
+                .contains(
+                        "duration: 6.5 s",
+                        "name: <example>",
+                        "+0.600 s controller 102 takes over from controller 101",
+                        "+0.001 s t-0: no ack for 1199 ms",
+                        "+0.700 s t-0: no high watermark reported for 1300 ms");
+        assertThat(HtmlReport.of(outcome)).contains("name: &lt;example&gt;");
     }
 
     @Test
@@ -173,13 +207,23 @@ class ReportsTest {
                         changes,
                         new TreeMap<>(Map.of(START + 10, 5L, START + 700, 9L)),
                         new long[] {START + 1, START + 1200},
-                        new Availability(1199, START + 1)));
+                        START + 2000,
+                        new Availability(1199, START + 1),
+                        found));
         return new DrillOutcome(
                 DRILL,
+                new RunRecord(
+                        "/drills/example.yaml",
+                        "name: <example>",
+                        "Tidemark 9.9",
+                        "started by the drill",
+                        START - 5000,
+                        List.of(new RunRecord.Entry(START + 1500, "start 1"))),
                 kafka,
                 START,
                 START + 2000,
                 List.of(new Fault(Action.KILL, START + 500, START + 1500, Set.of(1), "", "kill 1")),
+                List.of(new TakeOver(START + 600, 101, 102, 2)),
                 partitions,
                 new EnumMap<>(found),
                 Map.of(),

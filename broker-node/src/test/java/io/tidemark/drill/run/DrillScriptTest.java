@@ -80,6 +80,51 @@ class DrillScriptTest {
         }
     }
 
+    @Test
+    void rackAndActiveControllerAreUnpluggedForATime() throws Exception {
+        TestSoftware.require(TestSoftware.HOSTS);
+        Path file = Files.writeString(directory.resolve("switch.yaml"), """
+                name: switch
+                promise: A dead switch loses nothing.
+                cluster:
+                  racks: {left: [1, 2], right: [3]}
+                  topics: [{name: orders}]
+                workload:
+                  producers: [{name: steady, acks: all, rate: 100}]
+                steps:
+                  - {at: 0s, do: unplug, node: [rack left, active controller], from: all, for: 8s}
+                  - {after: 1s, do: await, until: acks}
+                length: 1s
+                expect:
+                  take-overs: {least: 1}
+                  unexplained: any
+                  orders-0: {unavailable-ms: {least: 6000}}
+                """);
+
+        Result result = drill("run", file.toString(), "--data", directory.toString(), "--report", directory.toString());
+
+        assertThat(result.status).as(result.output).isZero();
+        assertThat(directory.resolve("switch.txt"))
+                .content()
+                .contains(
+                        "version:  Tidemark ",
+                        file.toString(),
+                        "racks: {left",
+                        "takes over from controller",
+                        "in orders-0 alone")
+                .containsPattern("s plug 1, 2, 10[123]")
+                .containsPattern("orders-0: no ack for [0-9]+ ms: during unplug rack left");
+    }
+
+    @Test
+    void wrongUsageNamesTheRemedy() throws Exception {
+        assertThat(drill("rnu").output).contains("did you mean run?");
+        assertThat(run(SCRIPT.resolveSibling("metadata-log.sh"), "dupm").output).contains("did you mean dump?");
+        assertThat(drill("run", "--help").status).isZero();
+        assertThat(drill("run", "leader-killed", "--inventory", "x.conf").output)
+                .contains("cluster.sh --inventory x.conf cluster-id");
+    }
+
     private static final String EVERYTHING_AT_ONCE = """
             name: hindered
             promise: Nothing of it is left.
@@ -220,7 +265,7 @@ class DrillScriptTest {
             String id = cluster(cluster, "cluster-id").output.strip();
             try (Admin admin = Admin.create(Map.of(
                     "bootstrap.servers", cluster(cluster, "bootstrap").output.strip()))) {
-                admin.createTopics(List.of(new NewTopic("payments", 1, (short) 2)))
+                admin.createTopics(List.of(new NewTopic("orders", 1, (short) 2)))
                         .all()
                         .get(60, TimeUnit.SECONDS);
 
@@ -228,36 +273,39 @@ class DrillScriptTest {
                 assertRefused(
                         "only in a cluster of its own",
                         taken(id, cluster, ON_A_TAKEN_CLUSTER.replace("do: resume", "do: wipe")));
-                String two = ON_A_TAKEN_CLUSTER.replace("workload:", "    - {name: payments, replicas: 2}\nworkload:");
-                assertRefused("topic payments exists already", taken(id, cluster, two));
+                Result unsafe = taken(
+                        id,
+                        cluster,
+                        ON_A_TAKEN_CLUSTER.replace("do: resume, node: paused", "do: kill, node: all brokers"));
+                assertRefused("nodes 1, 2 together are NOT safe to stop", unsafe);
+                assertThat(unsafe.output).startsWith("cluster own (inventory ").doesNotContain("] pause");
                 assertRefused(
-                        "cannot create topic orders: ",
+                        "cannot create topic drill-",
                         taken(
                                 id,
                                 cluster,
                                 ON_A_TAKEN_CLUSTER.replace(
                                         "replicas: 2}\n", "replicas: 2, configs: {min.insync.replicaz: 1}}\n")));
-                assertRefused(
-                        "needs the nodes [3]",
-                        taken(id, cluster, ON_A_TAKEN_CLUSTER.replace("brokers: 2", "brokers: 3")));
-                assertThat(admin.listTopics().names().get()).containsExactly("payments");
+                assertThat(taken(id, cluster, ON_A_TAKEN_CLUSTER.replace("node: paused", "node: 3")).output)
+                        .contains("unknown node 3; the cluster has [101, 1, 2]");
+                assertThat(admin.listTopics().names().get()).containsExactly("orders");
 
                 Result result = taken(id, cluster, ON_A_TAKEN_CLUSTER);
                 assertThat(result.status).as(result.output).isEqualTo(1);
                 assertThat(result.output).contains("NOT died").doesNotContain("PROBLEM");
-                assertThat(admin.listTopics().names().get()).containsExactly("payments");
+                assertThat(admin.listTopics().names().get()).containsExactly("orders");
                 assertThat(admin.listGroups().all().get()).isEmpty();
 
                 String endless = ON_A_TAKEN_CLUSTER.replace("until: acks", "until: no-leader, partition: orders-0");
                 assertInterruptedLeavesNothing(
                         taken(id, cluster), Files.writeString(directory.resolve("taken.yaml"), endless));
-                assertThat(admin.listTopics().names().get()).containsExactly("payments");
+                assertThat(admin.listTopics().names().get()).containsExactly("orders");
                 assertThat(admin.listGroups().all().get()).isEmpty();
                 Result health = cluster(cluster, "wait-healthy");
                 assertThat(health.status).as(health.output).isZero();
 
                 assertThat(cluster(cluster, "kill", "2").status).isZero();
-                assertRefused("[2] do not run on this machine", taken(id, cluster, ON_A_TAKEN_CLUSTER));
+                assertRefused("[2] do not run or cannot be reached", taken(id, cluster, ON_A_TAKEN_CLUSTER));
             }
         } finally {
             cluster(cluster, "down");

@@ -9,12 +9,14 @@ import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.Survival;
 import io.tidemark.drill.plan.Action;
 import io.tidemark.drill.plan.Keeps;
+import io.tidemark.drill.plan.Layout;
 import io.tidemark.drill.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -62,8 +64,7 @@ class FaultInjectorTest {
                 List.of(script.toString()),
                 List.of(),
                 data,
-                List.of(1, 2, 3),
-                List.of(101, 102),
+                new Layout(List.of(1, 2, 3), List.of(101, 102), Map.of("rack a", Set.of(1, 101))),
                 Surroundings.NONE);
         cluster.start(cluster.nodes());
         for (int node : cluster.nodes()) {
@@ -78,6 +79,7 @@ class FaultInjectorTest {
                 cluster,
                 admins,
                 new Survival(new Keeps(false, false, false), List.of()),
+                StopGuard.NONE,
                 new Conditions(cluster.bootstrap(), admins, null, List.of()),
                 line -> {});
     }
@@ -85,7 +87,7 @@ class FaultInjectorTest {
     @AfterEach
     void end() {
         admins.close();
-        cluster.nodes().stream().filter(cluster::runs).forEach(node -> cluster.signal(List.of(node), "KILL"));
+        cluster.nodes().stream().filter(this::runs).forEach(node -> cluster.signal(List.of(node), "KILL"));
     }
 
     @Test
@@ -93,7 +95,7 @@ class FaultInjectorTest {
         run(Action.PAUSE, 3);
         run(Action.KILL, 3);
         injector.heal();
-        assertThat(cluster.runs(3)).isTrue();
+        assertThat(runs(3)).isTrue();
         assertThat(injector.faults()).extracting(Fault::action).containsExactly(Action.PAUSE, Action.KILL);
         assertThat(injector.died()).isEmpty();
     }
@@ -102,9 +104,9 @@ class FaultInjectorTest {
     void pausedNodeCanBeStopped() {
         run(Action.PAUSE, 3);
         run(Action.STOP, 3);
-        assertThat(cluster.runs(3)).isFalse();
+        assertThat(runs(3)).isFalse();
         injector.heal();
-        assertThat(cluster.runs(3)).isTrue();
+        assertThat(runs(3)).isTrue();
     }
 
     @Test
@@ -114,7 +116,7 @@ class FaultInjectorTest {
         cluster.signal(List.of(1), "KILL");
         cluster.awaitGone(List.of(1));
         injector.heal();
-        assertThat(cluster.runs(1)).isTrue();
+        assertThat(runs(1)).isTrue();
         assertThat(injector.died()).containsExactly(1);
         assertThat(state(3)).isNotEqualTo("T");
     }
@@ -126,12 +128,12 @@ class FaultInjectorTest {
         run(Action.PAUSE, 101);
         Files.createFile(data.resolve("broken-1"));
         assertThatThrownBy(injector::heal).isInstanceOf(DrillException.class).hasMessageContaining("node 1 is broken");
-        assertThat(cluster.runs(1)).isFalse();
-        assertThat(cluster.runs(2)).isTrue();
+        assertThat(runs(1)).isFalse();
+        assertThat(runs(2)).isTrue();
         assertThat(state(101)).isNotEqualTo("T");
         Files.delete(data.resolve("broken-1"));
         injector.heal();
-        assertThat(cluster.runs(1)).isTrue();
+        assertThat(runs(1)).isTrue();
     }
 
     @Test
@@ -141,8 +143,8 @@ class FaultInjectorTest {
         injector = injector();
         run(Action.KILL, 3);
         injector.heal();
-        assertThat(cluster.runs(2)).isFalse();
-        assertThat(cluster.runs(3)).isTrue();
+        assertThat(runs(2)).isFalse();
+        assertThat(runs(3)).isTrue();
         assertThat(injector.died()).isEmpty();
     }
 
@@ -150,10 +152,10 @@ class FaultInjectorTest {
     void killWorksIfSomeNodesAreAlreadyDown() {
         run(Action.KILL, 1);
         run(Action.KILL, "all brokers");
-        assertThat(cluster.brokers()).noneMatch(cluster::runs);
+        assertThat(cluster.brokers()).noneMatch(this::runs);
         assertThatThrownBy(() -> run(Action.PAUSE, 1)).hasMessageContaining("node 1 is not running");
         injector.heal();
-        assertThat(cluster.brokers()).allMatch(cluster::runs);
+        assertThat(cluster.brokers()).allMatch(this::runs);
         assertThat(injector.died()).isEmpty();
     }
 
@@ -199,10 +201,26 @@ class FaultInjectorTest {
         close.join(30_000);
         assertThat(close.isAlive()).as("it waits for the roll").isFalse();
         roll.join();
-        assertThat(cluster.runs(101)).isTrue();
+        assertThat(runs(101)).isTrue();
         assertThat(data.resolve("starting-102")).doesNotExist();
         assertThatThrownBy(() -> run(Action.KILL, 2)).hasMessageContaining("interrupted");
-        assertThat(cluster.runs(2)).isTrue();
+        assertThat(runs(2)).isTrue();
+    }
+
+    @Test
+    void timedFaultEndsOnlyWhereNoLaterStepHasEndedIt() throws IOException {
+        Runnable remedy = injector.run(new Step(0, Action.PAUSE, "rack a, 2", "", Map.of("for", "1"), 1));
+        await().until(() -> List.of(state(1), state(2), state(101)).equals(List.of("T", "T", "T")));
+        run(Action.KILL, 2);
+
+        remedy.run();
+
+        assertThat(List.of(state(1), state(101))).doesNotContain("T");
+        assertThat(runs(2)).isFalse();
+    }
+
+    private boolean runs(int node) {
+        return cluster.running().contains(node);
     }
 
     private void run(Action action, int node) {

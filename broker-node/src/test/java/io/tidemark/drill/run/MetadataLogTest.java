@@ -3,10 +3,12 @@ package io.tidemark.drill.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.drill.judge.Change;
+import io.tidemark.drill.plan.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,8 +54,7 @@ class MetadataLogTest {
                 List.of("echo"),
                 List.of("sh", "-c", "cat '" + told + "'"),
                 directory,
-                List.of(),
-                List.of(),
+                new Layout(List.of(), List.of(), Map.of()),
                 Surroundings.NONE);
         return new MetadataLog(cluster).changes(new TopicPartition("t", 0));
     }

@@ -79,9 +79,10 @@ class ReplicaFilesTest {
     }
 
     private ReplicaComparison comparison(List<Change> changes, List<ReadRecord> readBack) {
-        ReplicaComparison comparison = new ReplicaComparison(replicas::get);
+        ReplicaComparison comparison = new ReplicaComparison((broker, partition) -> replicas.get(broker));
         comparison.add(
-                new DrillOutcome.Partition(PARTITION, changes, new TreeMap<>(), new long[] {1}, new Availability(0, 0)),
+                new DrillOutcome.Partition(
+                        PARTITION, changes, new TreeMap<>(), new long[] {1}, 1, new Availability(0, 0), Map.of()),
                 readBack);
         return comparison;
     }
