@@ -2,8 +2,10 @@
 # Runs the micro-benchmarks of the hot parts (JMH): log append beside a bare write, validation, the leader's rules.
 #
 # usage: scripts/dev/jmh.sh [--quick] [JMH OPTIONS AND PATTERNS]
+#        scripts/dev/jmh.sh --compaction
 #
 #   --quick   runs one short iteration of each, to check that they work; the figures mean little
+#   --compaction  compacts the same logs with Kafka's cleaner and with Tidemark's, in turns
 #
 # Examples: scripts/dev/jmh.sh LogAppend
 #           scripts/dev/jmh.sh -prof gc Replica
@@ -13,9 +15,11 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 options=()
+main=(org.openjdk.jmh.Main -foe true)
 case ${1:-} in
   -h | --help) usage; exit 0 ;;
   --quick) shift; options=(-wi 1 -w 500ms -i 1 -r 500ms -f 1) ;;
+  --compaction) shift; main=(io.tidemark.broker.log.CompactionBench) ;;
   --*) die "unknown option $1 (--help explains)" ;;
 esac
 
@@ -25,4 +29,4 @@ echo "building" >&2
 mvn -B -q -Dstyle.color=never -DskipTests package dependency:build-classpath -Dmdep.outputFile=target/test.classpath >&2 \
   || die "the build failed"
 exec "$JAVA" -cp "broker-node/target/test-classes:broker-node/target/classes:$(<broker-node/target/test.classpath)" \
-  org.openjdk.jmh.Main -foe true "${options[@]}" "$@"
+  "${main[@]}" "${options[@]}" "$@"

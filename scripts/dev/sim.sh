@@ -11,7 +11,7 @@
 #   --seed N      runs this seed; prints its trace if a check fails
 #   --count N     number of seeds (100)
 #   --minutes M   runs seeds for M minutes
-#   --from N      the first seed (1)
+#   --from N      the first seed (1); from 1000000000 on, the topics are compacted
 #   --each        prints a line for each seed
 #   --events N    events to show of a failed seed's trace (60)
 #   --no-build    uses the classes of the last build
@@ -143,6 +143,7 @@ for name in "${names[@]}"; do
   patch=$PATCHES/$name.patch
   [[ -s $patch ]] || patch=$MORE_PATCHES/$name.patch
   [[ -s $patch ]] || die "unknown planted fault $name"
+  from=$(sed -n 's/^from seed: *//p' "$patch")
   if ! plant "$patch" "$directory" > "$directory.log" 2>&1; then
     [[ -s $directory.log ]] && cat "$directory.log" >&2
     result="DOES NOT APPLY OR COMPILE"
@@ -159,7 +160,8 @@ for name in "${names[@]}"; do
         missed=$((missed + 1))
       fi
     fi
-  elif simulate "$directory/classes" --count "${count:-500}" --failures 1 "${options[@]}" > "$directory.log" 2>&1; then
+  elif simulate "$directory/classes" --count "${count:-500}" --failures 1 --from "${from:-1}" "${options[@]}" \
+    > "$directory.log" 2>&1; then
     result="NOT FOUND: $(tail -1 "$directory.log")"
     missed=$((missed + 1))
   else

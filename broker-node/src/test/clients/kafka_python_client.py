@@ -79,6 +79,21 @@ def assign(topic, count):
     source.close()
 
 
+def latest(topic, start, last, expected):
+    source = consumer()
+    partition = TopicPartition(topic, 0)
+    source.assign([partition])
+    source.seek(partition, int(start))
+    values, offset, deadline = {}, -1, time.time() + PATIENCE_S
+    while offset < int(last):
+        check(time.time() < deadline, "stuck behind offset %d" % offset)
+        for record in source.poll(200).get(partition, []):
+            values[record.key] = int(record.value or 0)
+            offset = record.offset
+    check(sum(values.values()) == int(expected), "the sum is %d" % sum(values.values()))
+    source.close()
+
+
 def group(topic, name, count):
     source = consumer(name)
     source.subscribe([topic])

@@ -51,6 +51,28 @@ const steps = {
 
   async assign () { throw new Lacks('kafkajs reads with groups only') },
 
+  async latest (topic, from, last, expected) {
+    const values = new Map()
+    let offset = -1
+    const groupId = `${topic}-${from}`
+    const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 200 })
+    await consumer.connect()
+    await consumer.subscribe({ topic })
+    await consumer.run({
+      eachMessage: async ({ message }) => {
+        // Records from the end of the log may arrive before the seek takes effect.
+        if (offset < 0 && Number(message.offset) > Number(last)) return
+        values.set(message.key.toString(), Number(message.value ?? 0))
+        offset = Number(message.offset)
+      }
+    })
+    consumer.seek({ topic, partition: 0, offset: from })
+    await until(() => offset >= Number(last), () => `stuck behind offset ${offset}`)
+    await consumer.disconnect()
+    const sum = [...values.values()].reduce((a, b) => a + b)
+    check(sum === Number(expected), `the sum is ${sum}`)
+  },
+
   async group (topic, groupId, count) {
     const byKey = new Map()
     const seen = new Set()

@@ -94,6 +94,16 @@ case $step in
     done 2>&3 3>&- | run -P -t "$1" -K : -X acks=all -X linger.ms=5 -X message.timeout.ms=60000 3>&- || fail "not all were acknowledged"
     await has_values "$work/read" "$3" || fail "$(sort -u "$work/read" | wc -l) of $3 read; $(tail -n 1 "$work/reader")"
     ;;
+  latest)
+    # The loop ends at the last offset, and kcat when it next writes to the pipe.
+    sum=$({ run -C -t "$1" -p 0 -o "$2" -u -q -f '%o %k %s\n' || true; } | {
+      while read -r offset rest; do
+        echo "$rest"
+        [[ $offset -lt $3 ]] || break
+      done
+    } | awk '{ value[$1] = $2 } END { for (key in value) sum += value[key]; print sum }')
+    [[ $sum -eq $4 ]] || fail "the sum is $sum"
+    ;;
   times)
     stamp=$(run -C -t "$1" -p 0 -o 10 -c 1 -q -f '%T')
     found=$(run -Q -t "$1:0:$stamp" | sed -n 's/.* offset //p')

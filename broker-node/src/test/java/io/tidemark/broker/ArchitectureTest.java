@@ -158,7 +158,9 @@ class ArchitectureTest {
         uses("traffic", "replica").check(MAIN);
         uses("work", "replica").check(MAIN);
         uses("controllers", "replica").check(MAIN);
-        uses("partition", "work", "controllers", "traffic", "replica", "log").check(MAIN);
+        uses("compaction", "log").check(MAIN);
+        uses("partition", "compaction", "work", "controllers", "traffic", "replica", "log")
+                .check(MAIN);
         uses("loop", with(PARTITIONS)).check(MAIN);
         uses("net", "loop", "log").check(MAIN);
         uses("quorum", "controllers", "loop").check(MAIN);
@@ -168,7 +170,7 @@ class ArchitectureTest {
         uses("group", with(PARTITIONS)).check(MAIN);
         uses("api", with(PARTITIONS, "net", "group")).check(MAIN);
         // Reads the state of running parts, and changes nothing.
-        uses("health", with(PARTITIONS, "api")).check(MAIN);
+        uses("health", with(PARTITIONS, "api", "compaction")).check(MAIN);
     }
 
     @Test

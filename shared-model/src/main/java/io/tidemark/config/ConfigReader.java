@@ -151,6 +151,10 @@ public final class ConfigReader {
         return (int) (long) required(key, range.min(), text -> wholeNumber(text, range));
     }
 
+    double decimal(String key, Function<String, Double> parser) {
+        return value(key, Double.valueOf(Keys.get(key).standard()), parser);
+    }
+
     boolean flag(String key) {
         return value(key, Boolean.valueOf(Keys.get(key).standard()), ConfigReader::trueOrFalse);
     }

@@ -46,7 +46,7 @@ final class KeyRow {
         return new KeyRow(name, Key.Type.LONG, String.valueOf(standard), new Key.Range(min, max), List.of());
     }
 
-    static KeyRow ratio(String name, double standard) {
+    static KeyRow decimal(String name, double standard) {
         return new KeyRow(name, Key.Type.DOUBLE, String.valueOf(standard), null, List.of());
     }
 

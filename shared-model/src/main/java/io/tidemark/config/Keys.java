@@ -1,12 +1,12 @@
 package io.tidemark.config;
 
 import static io.tidemark.config.KeyRow.choice;
+import static io.tidemark.config.KeyRow.decimal;
 import static io.tidemark.config.KeyRow.flag;
 import static io.tidemark.config.KeyRow.integer;
 import static io.tidemark.config.KeyRow.list;
 import static io.tidemark.config.KeyRow.number;
 import static io.tidemark.config.KeyRow.oneOf;
-import static io.tidemark.config.KeyRow.ratio;
 import static io.tidemark.config.KeyRow.text;
 
 import java.util.Collection;
@@ -182,6 +182,27 @@ public final class Keys {
                         .says("Size in bytes above which a partition loses its oldest segments; -1 for no limit."),
                 number("log.retention.check.interval.ms", 300_000, 1, MAX_LONG)
                         .says("Milliseconds between two searches for segments to remove."),
+                decimal("log.cleaner.min.cleanable.ratio", 0.5)
+                        .dynamic()
+                        .topics("min.cleanable.dirty.ratio")
+                        .says("Share of a log that must be new before it is compacted."),
+                number("log.cleaner.min.compaction.lag.ms", 0, 0, MAX_LONG)
+                        .dynamic()
+                        .topics("min.compaction.lag.ms")
+                        .says("Least age in milliseconds of records that are compacted."),
+                number("log.cleaner.max.compaction.lag.ms", MAX_LONG, 1, MAX_LONG)
+                        .dynamic()
+                        .topics("max.compaction.lag.ms")
+                        .says("Longest time in milliseconds that records wait for compaction."),
+                number(CleanerConfig.BACKOFF, 15_000, 0, MAX_LONG)
+                        .dynamic()
+                        .says("Milliseconds between two searches for logs to compact."),
+                number(CleanerConfig.TABLE, 128 << 20, 1, MAX_LONG)
+                        .dynamic()
+                        .says("Most bytes of memory for the keys of one round of compaction."),
+                decimal(CleanerConfig.RATE, Double.MAX_VALUE)
+                        .dynamic()
+                        .says("Most bytes per second that compaction reads and writes."),
                 number("log.dir.reserve.bytes", 0, MAX_LONG)
                         .says("Bytes of the data disk that clients must leave free, 0 for none: with less, a broker"
                                 + " refuses their records; by default 2 % of the disk, but at most 2 GiB."),
@@ -242,7 +263,7 @@ public final class Keys {
                 list("log.cleanup.policy", "delete")
                         .dynamic()
                         .topics("cleanup.policy")
-                        .says("What happens to old records: delete, compact (not built yet) or both; nothing keeps them"
+                        .says("What happens to old records: delete, compact or both; nothing keeps them"
                                 + " for ever."),
                 integer("producer.id.expiration.ms", 86_400_000, 1, MAX_INT)
                         .dynamic()
@@ -333,19 +354,7 @@ public final class Keys {
                 number("log.cleaner.delete.retention.ms", 86_400_000, 0, MAX_LONG)
                         .dynamic()
                         .topics("delete.retention.ms")
-                        .says("No effect yet: milliseconds that a compacted topic keeps tombstones."),
-                number("log.cleaner.min.compaction.lag.ms", 0, 0, MAX_LONG)
-                        .dynamic()
-                        .topics("min.compaction.lag.ms")
-                        .says("No effect yet: least age in milliseconds of records that are compacted."),
-                number("log.cleaner.max.compaction.lag.ms", MAX_LONG, 1, MAX_LONG)
-                        .dynamic()
-                        .topics("max.compaction.lag.ms")
-                        .says("No effect yet: longest time in milliseconds that records wait for compaction."),
-                ratio("log.cleaner.min.cleanable.ratio", 0.5)
-                        .dynamic()
-                        .topics("min.cleanable.dirty.ratio")
-                        .says("No effect yet: share of a log that must be new before it is compacted."),
+                        .says("No effect yet: a compacted topic keeps its tombstones for ever."),
                 number("log.segment.delete.delay.ms", 60_000, 0, MAX_LONG)
                         .dynamic()
                         .topics("file.delete.delay.ms")

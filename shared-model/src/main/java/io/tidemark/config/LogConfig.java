@@ -19,6 +19,7 @@ package io.tidemark.config;
  * @param flushIntervalMs longest time that a write waits for a sync
  * @param producerIdExpirationMs time of silence after which a producer is forgotten (R5.35)
  * @param producerIdExpirationCheckIntervalMs interval of the search for such producers
+ * @param cleaner settings of compaction
  * @param records settings for the records of topics
  */
 public record LogConfig(
@@ -37,6 +38,7 @@ public record LogConfig(
         long flushIntervalMs,
         long producerIdExpirationMs,
         long producerIdExpirationCheckIntervalMs,
+        CleanerConfig cleaner,
         RecordConfig records) {
 
     /** Values of {@code log.durability}. */
@@ -70,6 +72,7 @@ public record LogConfig(
                 reader.number("log.flush.interval.ms", Long.MAX_VALUE),
                 reader.number("producer.id.expiration.ms"),
                 reader.number("producer.id.expiration.check.interval.ms"),
+                CleanerConfig.read(reader),
                 RecordConfig.read(reader));
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.broker.controllers.OutOfServiceReports;
 import io.tidemark.broker.disk.NativeLibraries;
 import io.tidemark.broker.group.GroupSettings;
 import io.tidemark.broker.group.Groups;
+import io.tidemark.broker.health.CleanerMetrics;
 import io.tidemark.broker.health.DiskPressure;
 import io.tidemark.broker.log.DiskRoom;
 import io.tidemark.broker.log.LogName;
@@ -72,6 +73,7 @@ public final class Broker {
     private final NetServer server;
     private final Partitions partitions;
     private final AllHosts hosts;
+    private final CleanerThread cleaner;
     private final MetadataPublisher publisher;
     private final Groups groups;
     private final ConnectionLimits limits;
@@ -133,6 +135,7 @@ public final class Broker {
                 LoopWiring.make(config.network().loops(), ports(), storage.logs(), topicDefaults, replicaSettings);
         this.hosts = new AllHosts(partitions);
         this.publisher = new MetadataPublisher(replicaSettings, topicDefaults, partitions);
+        this.cleaner = new CleanerThread(config, threads, partitions, room, publisher::image, fatal);
         this.groups = new Groups(
                 config.nodeId(), new GroupSettings(config.groups()), topicDefaults, publisher::image, partitions, link);
         this.limits = new ConnectionLimits(
@@ -192,7 +195,8 @@ public final class Broker {
                 lease,
                 failures::keepsRole,
                 server::connectionsByListener,
-                new DiskPressure(room, partitions));
+                new DiskPressure(room, partitions),
+                new CleanerMetrics(partitions, node.path(), cleaner::msSinceLook));
         ApiDispatcher apis = ServedApis.all(
                 config, node, () -> brokerEpoch, publisher, link, groups, partitions, fetches, threads.blocking());
         return BoundListeners.bind(server, config.listeners(), apis);
@@ -237,8 +241,10 @@ public final class Broker {
             heartbeats.answered(answer, sent);
             failures.controllerAnswered(answer.term());
         });
-        new Upkeep(config, threads, storage.directory(), room, partitions, hosts, health.clocks(), fatal)
-                .start(() -> known.keep(false), this::compareHistorySoon, lease, health.trend(), this::keepRoom);
+        Upkeep upkeep =
+                new Upkeep(config, threads, storage.directory(), room, partitions, hosts, health.clocks(), fatal);
+        upkeep.start(() -> known.keep(false), this::compareHistorySoon, lease, health.trend(), this::keepRoom);
+        cleaner.start(hosts, upkeep::soundTime);
         heartbeats.awaitUnfenced();
     }
 
@@ -509,6 +515,7 @@ public final class Broker {
             feed.end();
             groups.close();
             threads.stopPeriodicWork();
+            cleaner.stop();
             health.close();
             server.unbind();
             boolean allClosed = closeLogs(left);
@@ -543,6 +550,7 @@ public final class Broker {
         // Before the event loops stop, since the threads of the groups would wait for them.
         groups.close();
         threads.stopPeriodicWork();
+        cleaner.stop();
         link.close();
         server.close();
         threads.stop();

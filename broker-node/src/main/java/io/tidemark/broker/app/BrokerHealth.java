@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.health.BrokerMetrics;
+import io.tidemark.broker.health.CleanerMetrics;
 import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.DiskPressure;
 import io.tidemark.broker.health.LagTrend;
@@ -113,7 +114,8 @@ final class BrokerHealth {
             LeaderLease lease,
             Predicate<PartitionId> keepsRole,
             Supplier<Map<String, Integer>> connectionsByListener,
-            DiskPressure disk) {
+            DiskPressure disk,
+            CleanerMetrics cleaner) {
         if (server == null) {
             return;
         }
@@ -138,6 +140,7 @@ final class BrokerHealth {
                         trend,
                         clocks));
         server.add(disk);
+        server.add(cleaner);
         server.ready(() -> readiness(image.get(), brokerEpoch.getAsLong(), lease, MonoClock.SYSTEM.now()));
     }
 

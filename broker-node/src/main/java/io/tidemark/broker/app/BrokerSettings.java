@@ -37,6 +37,10 @@ final class BrokerSettings {
         return new LogSettings(
                 new LogSettings.Segments(log.segmentBytes(), log.rollMs(), Math.min(log.rollJitterMs(), log.rollMs())),
                 new LogSettings.Retention(log.retentionMs(), log.retentionBytes()),
+                new LogSettings.Compaction(
+                        log.cleaner().dirtyRatio(),
+                        log.cleaner().minLagMs(),
+                        log.cleaner().maxLagMs()),
                 log.messageMaxBytes(),
                 new LogSettings.IndexSpacing(
                         log.indexIntervalBytes(), LogSettings.DEFAULTS.index().storedBytes()),

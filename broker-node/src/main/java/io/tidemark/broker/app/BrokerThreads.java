@@ -23,6 +23,7 @@ final class BrokerThreads {
     private final ThreadPoolExecutor isrChanges;
 
     private final ScheduledThreadPoolExecutor scheduler;
+    private final ScheduledThreadPoolExecutor cleaner;
 
     BrokerThreads(int brokerId) {
         this.prefix = "broker-" + brokerId + "-";
@@ -30,6 +31,9 @@ final class BrokerThreads {
         this.readers = pool(READERS, "reader");
         this.isrChanges = pool(1, "isr");
         this.scheduler = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons(prefix + "scheduler"));
+        this.cleaner = new ScheduledThreadPoolExecutor(
+                1, Threads.numberedDaemons(prefix + "cleaner"), new ThreadPoolExecutor.DiscardPolicy());
+        cleaner.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** For the creation, deletion, sync and roll of logs. */
@@ -51,6 +55,17 @@ final class BrokerThreads {
         scheduler.scheduleWithFixedDelay(work, firstMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
+    /** Runs a task on the thread for compaction after a delay, unless that thread has been stopped. */
+    void onCleaner(long delayNanos, Runnable task) {
+        cleaner.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns true if the thread for compaction has ended. */
+    boolean stopCleaner() {
+        stop(cleaner);
+        return cleaner.isTerminated();
+    }
+
     /** Ends the periodic work, after the run in progress has finished. */
     void stopPeriodicWork() {
         stop(scheduler);
@@ -59,6 +74,7 @@ final class BrokerThreads {
     /** Ends all threads: drops queued tasks and lets running ones finish. */
     void stop() {
         stop(scheduler);
+        stop(cleaner);
         stop(blocking);
         stop(readers);
         stop(isrChanges);

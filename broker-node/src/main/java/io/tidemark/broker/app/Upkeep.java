@@ -109,7 +109,7 @@ final class Upkeep {
      * Returns the wall clock's time if it is reliable enough to decide what has expired, otherwise
      * {@link SegmentLog#NO_CLOCK}.
      */
-    private long soundTime() {
+    long soundTime() {
         long wallMs = System.currentTimeMillis();
         MonoTime now = MonoClock.SYSTEM.now();
         clocks.warning(wallMs, now).filter(warning -> complaints.tryAcquire()).ifPresent(LOG::warn);

@@ -203,6 +203,10 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
                         + ", and transactions are not supported yet");
             }
             for (Record record : batch) {
+                if (record.offset() < next) {
+                    // Compaction has gathered it, since the last read, with records that are still to be replayed.
+                    continue;
+                }
                 records++;
                 try {
                     CoordinatorRecord replayed = offsets.asOfNow(serde.deserialize(record.key(), record.value()));

@@ -24,6 +24,7 @@ final class ExplanationJson {
         root.put("outOfService", standing.outOfService());
         root.put("paused", standing.paused());
         root.put("lacksRoom", standing.lacksRoom());
+        root.put("compaction", CompactionText.json(standing.compaction()));
         root.put(
                 "heldBy",
                 standing.heldBy() == null

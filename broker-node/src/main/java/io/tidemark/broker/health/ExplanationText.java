@@ -39,6 +39,9 @@ final class ExplanationText {
                 impact(why.state(), absences, text);
             }
         }
+        if (standing.compaction() != null) {
+            CompactionText.lines(standing.compaction()).forEach(words -> line(text, words));
+        }
         return text.append('\n').toString();
     }
 

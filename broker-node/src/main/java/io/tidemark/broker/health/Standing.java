@@ -1,5 +1,6 @@
 package io.tidemark.broker.health;
 
+import io.tidemark.broker.compaction.CompactionStatus;
 import io.tidemark.broker.log.TimestampLookup;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.replica.Explanation;
@@ -13,9 +14,15 @@ import io.tidemark.model.MonoTime;
  * @param paused true while it waits for its disk
  * @param lacksRoom true if records of clients are refused because the disk lacks room
  * @param heldBy the record from the future because of which retention.ms deletes nothing; null if there is none
+ * @param compaction null unless the log is compacted
  */
 record Standing(
-        Explanation explanation, String outOfService, boolean paused, boolean lacksRoom, TimestampLookup.Found heldBy) {
+        Explanation explanation,
+        String outOfService,
+        boolean paused,
+        boolean lacksRoom,
+        TimestampLookup.Found heldBy,
+        CompactionStatus compaction) {
     /** Called on the partition loop only. */
     static Standing of(PartitionHost host, MonoTime now) {
         return new Standing(
@@ -23,7 +30,8 @@ record Standing(
                 host.outOfService(),
                 host.paused(),
                 host.lacksRoom(),
-                host.log() == null ? null : host.log().heldBy().orElse(null));
+                host.log() == null ? null : host.log().heldBy().orElse(null),
+                host.compaction().wanted() ? host.compaction().status() : null);
     }
 
     /** The state in one word. */

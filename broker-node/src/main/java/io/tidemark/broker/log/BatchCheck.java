@@ -1,5 +1,6 @@
 package io.tidemark.broker.log;
 
+import io.tidemark.model.EpochHistory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -21,11 +22,22 @@ public final class BatchCheck {
     private final Floor stored;
     private final IndexEntry near;
     private final long offset;
+    private final EpochHistory epochs;
+    private volatile boolean emptyToTheEnd;
     /** The damage of the segment; null if the batch is whole. */
     private volatile List<Gap> gaps;
 
     /** @param near a batch at or before the one that contains {@code offset}; null to find one with {@code stored} */
-    BatchCheck(Segment segment, int generation, int size, long endOffset, IndexEntry near, Floor stored, long offset) {
+    BatchCheck(
+            Segment segment,
+            int generation,
+            int size,
+            long endOffset,
+            IndexEntry near,
+            Floor stored,
+            EpochHistory epochs,
+            long offset) {
+        this.epochs = epochs;
         this.segment = segment;
         this.generation = generation;
         this.size = size;
@@ -46,14 +58,18 @@ public final class BatchCheck {
             // Only the requested batch is read completely: the ones before it end at or below the offset.
             BatchScanner scanner = new BatchScanner(segment.file(), from.position(), size, BatchScanner.NEAR, offset);
             long next = from.offset();
-            while (next <= offset) {
+            boolean empty = false;
+            // G1.23: a consumer was given the first batch with records.
+            while (next <= offset || empty && next < endOffset) {
                 BatchHeader header = nextOf(scanner);
-                if (header == null || header.baseOffset() != next) {
-                    gaps = GapSearch.of(segment, size, endOffset);
+                if (header == null || header.baseOffset() != next || !header.agreesWith(epochs)) {
+                    gaps = GapSearch.of(segment, size, endOffset, epochs);
                     return;
                 }
                 next = header.nextOffset();
+                empty = header.count() == 0;
             }
+            emptyToTheEnd = empty;
         } finally {
             segment.release();
         }
@@ -66,6 +82,11 @@ public final class BatchCheck {
         } catch (UnreadableException e) {
             return null;
         }
+    }
+
+    /** The offset that must be checked next, because the segment ended with empty batches; -1 if there is none. */
+    public long continuesAt() {
+        return emptyToTheEnd ? endOffset : -1;
     }
 
     int generation() {

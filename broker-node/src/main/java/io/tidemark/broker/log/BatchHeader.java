@@ -1,5 +1,6 @@
 package io.tidemark.broker.log;
 
+import io.tidemark.model.EpochHistory;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -67,11 +68,35 @@ public record BatchHeader(
         buffer.putInt(at + LEADER_EPOCH_AT, leaderEpoch);
     }
 
+    /** Writes this header before the records that {@code batch} has behind its first 61 bytes, with a new checksum. */
+    public void seal(ByteBuffer batch) {
+        batch.duplicate()
+                .position(0)
+                .putLong(baseOffset)
+                .putInt(sizeInBytes - OVERHEAD)
+                .putInt(leaderEpoch)
+                .put(magic)
+                .putInt(0)
+                .putShort(attributes)
+                .putInt(lastOffsetDelta)
+                .putLong(baseTimestamp)
+                .putLong(maxTimestamp)
+                .putLong(producerId)
+                .putShort(producerEpoch)
+                .putInt(baseSequence)
+                .putInt(count);
+        batch.putInt(17, checksum(batch, 0, sizeInBytes));
+    }
+
     /** True if the checksum of the complete batch at {@code at} is right. */
     public static boolean checksumMatches(ByteBuffer buffer, int at, int sizeInBytes) {
+        return checksum(buffer, at, sizeInBytes) == buffer.getInt(at + 17);
+    }
+
+    private static int checksum(ByteBuffer buffer, int at, int sizeInBytes) {
         CRC32C crc = new CRC32C();
         crc.update(buffer.duplicate().limit(at + sizeInBytes).position(at + CHECKED_FROM));
-        return (int) crc.getValue() == buffer.getInt(at + 17);
+        return (int) crc.getValue();
     }
 
     /**
@@ -96,13 +121,34 @@ public record BatchHeader(
         return baseOffset + lastOffsetDelta + 1;
     }
 
+    /** True unless the history has another leader epoch for this batch. The checksum does not cover the epoch. */
+    boolean agreesWith(EpochHistory epochs) {
+        int epoch = epochs.epochAt(baseOffset);
+        return epoch < 0 || epoch == leaderEpoch;
+    }
+
+    /** The largest timestamp of the records, ms; -1 for an empty batch, whose header may keep one for its producer. */
+    long newestRecordMs() {
+        return count == 0 ? -1 : maxTimestamp;
+    }
+
+    /** True if compaction has removed records: the batch has fewer than offsets. */
+    public boolean isThinned() {
+        return count <= lastOffsetDelta;
+    }
+
     public boolean hasProducerId() {
         return producerId >= 0;
     }
 
     /** The sequence number of the last record; sequences wrap from 2^31-1 to 0. */
     public int lastSequence() {
-        return ProducerStates.plus(baseSequence, lastOffsetDelta);
+        return sequenceAt(lastOffset());
+    }
+
+    /** The sequence number of an offset of this batch. */
+    public int sequenceAt(long offset) {
+        return ProducerStates.plus(baseSequence, (int) (offset - baseOffset));
     }
 
     public boolean isTransactional() {

@@ -9,9 +9,11 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
     /**
      * A read in a segment that has {@code size} bytes and ends at offset {@code segmentEnd}: batches from the one that
      * contains {@code offset} on, which end at or below {@code bound} and have at most {@code maxBytes} together; with
-     * {@code atLeastOne}, the first batch may be larger.
+     * {@code atLeastOne}, the first batch may be larger. With {@code skipEmpty}, a read that begins with empty batches
+     * gets a region without bytes, which ends behind them; the last batch below the bound is not skipped.
      */
-    record Query(int size, long segmentEnd, long offset, long bound, int maxBytes, boolean atLeastOne) {}
+    record Query(
+            int size, long segmentEnd, long offset, long bound, int maxBytes, boolean atLeastOne, boolean skipEmpty) {}
 
     /**
      * Finds the region by reading headers, starting at {@code from}, a batch boundary at or before the first batch. An
@@ -21,7 +23,7 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
     static BatchRegion find(Path segment, Disk.File file, int from, MemoryIndex index, Query query) throws IOException {
         int entryAt = index == null ? -1 : index.floorOffset(query.offset());
         boolean toTheEnd = query.segmentEnd() <= query.bound() && query.size() - from <= query.maxBytes();
-        if (toTheEnd && entryAt >= 0 && index.get(entryAt).offset() == query.offset()) {
+        if (toTheEnd && !query.skipEmpty() && entryAt >= 0 && index.get(entryAt).offset() == query.offset()) {
             // The usual read of a follower that keeps up: the index has the whole answer.
             return new BatchRegion(from, query.size(), query.offset(), query.segmentEnd());
         }
@@ -33,6 +35,9 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
         }
         if (first == null) {
             throw new DamagedLogException(segment, "no batch holds offset " + query.offset() + ", " + scanner.damage());
+        }
+        if (query.skipEmpty() && isSkipped(first, query)) {
+            return behindEmpty(segment, first, scanner, query);
         }
         if (first.nextOffset() > query.bound() || (first.sizeInBytes() > query.maxBytes() && !query.atLeastOne())) {
             return null;
@@ -59,5 +64,27 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
             header = end < limit ? scanner.next() : null;
         }
         return new BatchRegion(start, end, first.baseOffset(), next);
+    }
+
+    private static boolean isSkipped(BatchHeader header, Query query) {
+        return header != null
+                && header.count() == 0
+                && header.sizeInBytes() == BatchHeader.SIZE
+                && header.nextOffset() < query.bound();
+    }
+
+    /** No client verifies a skipped batch, so each must end where the next batch or the segment begins. */
+    private static BatchRegion behindEmpty(Path segment, BatchHeader first, BatchScanner scanner, Query query)
+            throws IOException {
+        BatchHeader header = first;
+        long next;
+        do {
+            next = header.nextOffset();
+            header = scanner.next();
+            if (next != (header == null ? query.segmentEnd() : header.baseOffset())) {
+                throw new DamagedLogException(segment, "no batch begins at offset " + next);
+            }
+        } while (isSkipped(header, query));
+        return new BatchRegion(0, 0, next, next);
     }
 }

@@ -23,7 +23,9 @@ final class ColdReads {
     record Finding(int generation, Segment segment, BatchRegion.Query query, BatchRegion region, IOException failure) {
         /** True if this finding answers {@code now}, the same read repeated, for which the limits may have changed. */
         boolean answers(BatchRegion.Query now) {
-            boolean sameLimits = query.maxBytes() == now.maxBytes() && query.atLeastOne() == now.atLeastOne();
+            boolean sameLimits = query.maxBytes() == now.maxBytes()
+                    && query.atLeastOne() == now.atLeastOne()
+                    && query.skipEmpty() == now.skipEmpty();
             return sameLimits && (region == null ? query.bound() == now.bound() : region.nextOffset() <= now.bound());
         }
     }
@@ -67,7 +69,7 @@ final class ColdReads {
     private Finding find(Segment segment, int generation, BatchRegion.Query query, int near, int least) {
         try {
             Disk.File file = segment.file();
-            int from = Math.max(least, near >= 0 ? near : startFor(file, segment.base(), query));
+            int from = Math.max(least, near >= 0 ? near : startFor(file, segment, query));
             long loaded = Math.min(query.size(), (long) from + query.maxBytes());
             // Before the search, which would otherwise wait for the device at each header.
             file.load(from, loaded - from);
@@ -83,12 +85,12 @@ final class ColdReads {
 
     /** Blocking: the nearest entry at or before {@code offset} in the stored index. */
     Optional<IndexEntry> floor(Segment segment, long offset) throws IOException {
-        return index.floor(log, segment.base(), offset);
+        return index.floor(log, segment.base(), offset).filter(entry -> !segment.replaced);
     }
 
     /** Verifies the entry of the stored index: it may have survived a crash that the data did not. */
-    private int startFor(Disk.File file, long base, BatchRegion.Query query) throws IOException {
-        Optional<IndexEntry> entry = index.floor(log, base, query.offset());
+    private int startFor(Disk.File file, Segment segment, BatchRegion.Query query) throws IOException {
+        Optional<IndexEntry> entry = floor(segment, query.offset());
         if (entry.isPresent() && entry.get().position() < query.size()) {
             int position = entry.get().position();
             BatchHeader header = new BatchScanner(file, position, query.size(), BatchScanner.NEAR, false).next();

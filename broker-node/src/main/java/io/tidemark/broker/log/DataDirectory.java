@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,7 @@ public final class DataDirectory implements AutoCloseable {
     static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
     static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
     static final String LOG_STARTS = "log-start-offset-checkpoint";
+    static final String FIRST_DIRTY = "cleaner-offset-checkpoint";
     private static final String DELETED_SUFFIX = "-delete";
     private static final String UNKNOWN_SUFFIX = "-unknown";
     private static final String UNIDENTIFIED_SUFFIX = ".unidentified";
@@ -66,11 +68,13 @@ public final class DataDirectory implements AutoCloseable {
     private final OffsetCheckpoint highWatermarkFile;
     private final OffsetCheckpoint recoveryPointFile;
     private final OffsetCheckpoint logStartFile;
+    private final OffsetCheckpoint firstDirtyFile;
     private final Map<LogName, Long> highWatermarks;
     /** As in the file. An offset that is too high would make recovery trust bytes that were never synced. */
     private final Map<LogName, Long> recoveryPoints;
 
     private final Map<LogName, Long> logStarts;
+    private final Map<LogName, Long> firstDirty;
     private final Map<LogName, SegmentLog> open = new HashMap<>();
     private final List<FoundLog> found = new ArrayList<>();
     private final List<Path> unidentified = new ArrayList<>();
@@ -93,6 +97,8 @@ public final class DataDirectory implements AutoCloseable {
         this.highWatermarks = highWatermarkFile.read();
         this.recoveryPoints = recoveryPointFile.read();
         this.logStarts = logStartFile.read();
+        this.firstDirtyFile = new OffsetCheckpoint(disk, root.resolve(FIRST_DIRTY));
+        this.firstDirty = firstDirtyFile.read();
         this.witnessDamaged = recoveryPointFile.damage() != null || highWatermarkFile.damage() != null;
     }
 
@@ -279,6 +285,7 @@ public final class DataDirectory implements AutoCloseable {
         keepOnly(names, highWatermarks, highWatermarkFile);
         keepOnly(names, recoveryPoints, recoveryPointFile);
         keepOnly(names, logStarts, logStartFile);
+        keepOnly(names, firstDirty, firstDirtyFile);
         index.keepOnly(ids);
     }
 
@@ -360,6 +367,7 @@ public final class DataDirectory implements AutoCloseable {
                     }
                 });
         synchronized (this) {
+            opened.log().cleaned().firstDirty(firstDirty.getOrDefault(log.name(), 0L));
             open.put(log.name(), opened.log());
         }
         return opened;
@@ -482,10 +490,11 @@ public final class DataDirectory implements AutoCloseable {
         highWatermarkFile.write(highWatermarks);
     }
 
-    /** Stores the recovery points of all open logs. Called after flushes, about once a minute, and at the stop. */
+    /** Stores the recovery points and first dirty offsets of all open logs. Called once a minute, and at the stop. */
     public synchronized void checkpointRecoveryPoints() throws IOException {
         open.forEach((name, log) -> recoveryPoints.put(name, log.recoveryPoint()));
         recoveryPointFile.write(recoveryPoints);
+        storeIfChanged(firstDirty, firstDirtyFile, log -> log.cleaned().firstDirty());
     }
 
     /**
@@ -493,21 +502,27 @@ public final class DataDirectory implements AutoCloseable {
      * offset before {@code stored} has run.
      */
     public synchronized void checkpointLogStarts(Runnable stored) throws IOException {
-        Map<LogName, Long> current = new TreeMap<>(logStarts);
-        open.forEach((name, log) -> current.put(name, log.logStartOffset()));
-        current.values().removeIf(offset -> offset == 0);
-        if (!current.equals(logStarts)) {
-            logStartFile.write(current);
-            logStarts.clear();
-            logStarts.putAll(current);
-        }
+        storeIfChanged(logStarts, logStartFile, SegmentLog::logStartOffset);
         stored.run();
+    }
+
+    private void storeIfChanged(Map<LogName, Long> stored, OffsetCheckpoint file, ToLongFunction<SegmentLog> offsetOf)
+            throws IOException {
+        Map<LogName, Long> current = new TreeMap<>(stored);
+        open.forEach((name, log) -> current.put(name, offsetOf.applyAsLong(log)));
+        current.values().removeIf(offset -> offset == 0);
+        if (!current.equals(stored)) {
+            file.write(current);
+            stored.clear();
+            stored.putAll(current);
+        }
     }
 
     private synchronized void beforeCut(LogName name, long recoveryPoint, long end) throws IOException {
         lower(recoveryPoints, recoveryPointFile, name, recoveryPoint);
         lower(highWatermarks, highWatermarkFile, name, end);
         lower(logStarts, logStartFile, name, end);
+        lower(firstDirty, firstDirtyFile, name, end);
     }
 
     private static void lower(Map<LogName, Long> offsets, OffsetCheckpoint file, LogName name, long most)
@@ -568,6 +583,7 @@ public final class DataDirectory implements AutoCloseable {
         if (logStarts.remove(name) != null) {
             logStartFile.write(logStarts);
         }
+        lower(firstDirty, firstDirtyFile, name, 0);
         synced(name, false);
     }
 

@@ -38,6 +38,12 @@ public final class DiskRoom {
         return state.low;
     }
 
+    /** The bytes that compaction may write in order to free more: all but half of the reserve, which followers need. */
+    public long spareBytes() {
+        State now = state;
+        return now.reserveBytes == 0 ? Long.MAX_VALUE : now.freeBytes - now.reserveBytes / 2;
+    }
+
     public long freeBytes() {
         return state.freeBytes;
     }

@@ -109,7 +109,7 @@ final class GapSearch {
     }
 
     private boolean isPossible(BatchHeader header) {
-        int epoch = epochs.epochAt(header.baseOffset());
-        return header.nextOffset() <= endOffset && (epoch < 0 || epoch == header.leaderEpoch());
+
+        return header.nextOffset() <= endOffset && header.agreesWith(epochs);
     }
 }

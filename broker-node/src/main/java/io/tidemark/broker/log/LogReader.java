@@ -1,5 +1,6 @@
 package io.tidemark.broker.log;
 
+import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.util.Optional;
@@ -19,6 +20,10 @@ final class LogReader {
         this.coldReads = new ColdReads(id, index);
     }
 
+    int generation() {
+        return generation;
+    }
+
     /** Call this before bytes are cut off. */
     void truncated() {
         generation++;
@@ -27,7 +32,14 @@ final class LogReader {
     /**
      * See {@link SegmentLog#read}; {@code offset} is below {@code bound}, and {@code bound} is at most {@code logEnd}.
      */
-    ReadResult read(long offset, long bound, long logEnd, int maxBytes, boolean atLeastOneBatch, long hotBytes)
+    ReadResult read(
+            long offset,
+            long bound,
+            long logEnd,
+            int maxBytes,
+            boolean atLeastOneBatch,
+            boolean skipEmpty,
+            long hotBytes)
             throws IOException {
         Segment segment = segments.holding(offset);
         long readable = bound;
@@ -44,7 +56,7 @@ final class LogReader {
             }
         }
         BatchRegion.Query query = new BatchRegion.Query(
-                segment.size, segments.endOf(segment, logEnd), offset, readable, maxBytes, atLeastOneBatch);
+                segment.size, segments.endOf(segment, logEnd), offset, readable, maxBytes, atLeastOneBatch, skipEmpty);
         int near = nearest(segment, offset);
         if (near >= 0 && segments.bytesBehind(segment, near) <= hotBytes) {
             near = Math.max(near, behindDamage);
@@ -61,7 +73,7 @@ final class LogReader {
     }
 
     /** Returns a task that checks the batch at {@code offset}. */
-    BatchCheck check(long offset, long logEnd) {
+    BatchCheck check(long offset, long logEnd, EpochHistory epochs) {
         Segment segment = segments.holding(offset);
         int entry = segment.index == null ? -1 : segment.index.floorOffset(offset);
         return new BatchCheck(
@@ -71,6 +83,7 @@ final class LogReader {
                 segments.endOf(segment, logEnd),
                 entry < 0 ? null : segment.index.get(entry),
                 coldReads::floor,
+                epochs,
                 offset);
     }
 
@@ -90,6 +103,9 @@ final class LogReader {
     private static ReadResult slice(Segment segment, BatchRegion region) throws IOException {
         if (region == null) {
             return ReadResult.Empty.INSTANCE;
+        }
+        if (region.start() == region.end()) {
+            return new ReadResult.Skipped(region.nextOffset());
         }
         FileSlice slice = FileSlice.of(segment, region.start(), region.end() - region.start());
         return new ReadResult.Slice(slice, region.firstBatchBase(), region.nextOffset());

@@ -68,7 +68,7 @@ public final class LogRecovery {
         this.settings = settings;
         this.known = known;
         this.epochCheckpoint = new EpochCheckpoint(disk, directory);
-        this.segments = SegmentList.load(disk, directory);
+        this.segments = SegmentList.recover(disk, directory);
     }
 
     /** Blocking: recovers the log in {@code directory}, which must exist. */
@@ -127,7 +127,14 @@ public final class LogRecovery {
         guard.beforeCut(synced, Math.max(logStart, end));
         SegmentLog.Bounds bounds = new SegmentLog.Bounds(Math.min(logStart, end), end, synced);
         SegmentLog log = new SegmentLog(
-                id, segments, index, new StoredEpochs(epochCheckpoint, history), guard, settings, bounds);
+                id,
+                segments,
+                index,
+                new StoredEpochs(epochCheckpoint, history),
+                guard,
+                settings,
+                bounds,
+                new Completeness(disk, segments.directory(), Math.min(end, known.highWatermark())));
         if (logStart > end) {
             // Records up to logStart were deleted, and a crash took all records above it: no readable record is left.
             log.truncateFullyAndStartAt(logStart);
@@ -135,6 +142,10 @@ public final class LogRecovery {
             log.producers(LogScan.producersAt(id, segments, index, end));
         }
         long highWatermark = Math.max(log.logStartOffset(), Math.min(exposed(), log.logEndOffset()));
+        if (log.cleaned().completeFrom() <= log.logEndOffset()) {
+            // Consumers need the records for which others were removed, and all of those were committed.
+            highWatermark = Math.max(highWatermark, log.cleaned().completeFrom());
+        }
         if (settings.disk().synced() && log.recoveryPoint() < log.logEndOffset()) {
             // The replica counts the whole log as synced from its start on (B16).
             FlushTask task = log.flushTask();
@@ -288,12 +299,13 @@ public final class LogRecovery {
 
     /**
      * Rebuilds the summaries of segments that were rolled shortly before the last run ended: the newest writes to the
-     * index are lost with the process.
+     * index are lost with the process. In a compacted log, any segment may be that new.
      */
     private void repairSealed() throws IOException {
+        boolean compacted = disk.exists(segments.directory().resolve(Completeness.FILE));
         for (Segment segment : segments.newestFirst()) {
             if (segment != segments.active()) {
-                if (LogScan.storedSummary(id, segment, index).isPresent()) {
+                if (!compacted && LogScan.storedSummary(id, segment, index).isPresent()) {
                     break;
                 }
                 LogScan.summaryOf(id, segment, index, segments.endOf(segment, end), settings);

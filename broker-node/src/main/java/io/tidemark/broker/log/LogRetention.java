@@ -25,14 +25,13 @@ final class LogRetention {
     private final SegmentLog log;
     private final SegmentList segments;
     private final OffsetIndex index;
-    private final RollRule rolls;
+
     private TimestampLookup.Found heldBy;
 
-    LogRetention(SegmentLog log, OffsetIndex index, RollRule rolls) {
+    LogRetention(SegmentLog log, OffsetIndex index) {
         this.log = log;
         this.segments = log.segments();
         this.index = index;
-        this.rolls = rolls;
     }
 
     /** The record from the future that keeps the log from becoming too old, as of the last round. */
@@ -42,7 +41,7 @@ final class LogRetention {
 
     /** See {@link SegmentLog#needsRetention}. */
     boolean due(long nowMs, long limit) {
-        return rollIsDue(nowMs)
+        return log.needsRollAt(nowMs)
                 || byAge(nowMs) && !(dated(segments.first()) && dated(segments.newestSealed()))
                 || verdict(nowMs, limit) != null
                 || fromFuture(nowMs, limit) != (heldBy != null);
@@ -54,7 +53,7 @@ final class LogRetention {
         long before = segments.sizeInBytes();
         int deleted = 0;
         Set<Reason> reasons = EnumSet.noneOf(Reason.class);
-        if (rollIsDue(nowMs)) {
+        if (log.needsRollAt(nowMs)) {
             log.roll();
         }
         date(segments.newestFirst(), nowMs);
@@ -73,11 +72,6 @@ final class LogRetention {
         }
         heldBy = fromFuture(nowMs, limit) ? newestOf(segments.first()) : null;
         return new DeletedSegments(from, segments.first().base(), deleted, before - segments.sizeInBytes(), reasons);
-    }
-
-    private boolean rollIsDue(long nowMs) {
-        return nowMs != SegmentLog.NO_CLOCK
-                && rolls.tooOld(nowMs, segments.active(), log.settings().segments());
     }
 
     /** Why the oldest segment is deleted; null if it is kept. */

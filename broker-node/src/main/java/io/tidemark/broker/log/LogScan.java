@@ -145,7 +145,7 @@ final class LogScan {
                     position,
                     segment.maxTimestamp,
                     settings.index().memoryBytes());
-            segment.maxTimestamp = Math.max(segment.maxTimestamp, header.maxTimestamp());
+            segment.maxTimestamp = Math.max(segment.maxTimestamp, header.newestRecordMs());
         }
         return new Tail(scanner.position(), scanner.damage());
     }

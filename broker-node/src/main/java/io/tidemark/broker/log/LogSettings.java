@@ -9,6 +9,7 @@ package io.tidemark.broker.log;
 public record LogSettings(
         Segments segments,
         Retention retention,
+        Compaction compaction,
         int maxMessageBytes,
         IndexSpacing index,
         Disk disk,
@@ -19,6 +20,7 @@ public record LogSettings(
     public static final LogSettings DEFAULTS = new LogSettings(
             new Segments(1 << 30, 7 * DAY_MS),
             new Retention(7 * DAY_MS, -1),
+            new Compaction(0.5, 0, Long.MAX_VALUE),
             1_048_588,
             new IndexSpacing(4096, 65_536),
             new Disk(new Flush(64L << 20, Long.MAX_VALUE, Long.MAX_VALUE), 32L << 20, false),
@@ -52,6 +54,19 @@ public record LogSettings(
     public record Retention(long ms, long bytes) {
         public Retention {
             check(ms >= -1 && bytes >= -1);
+        }
+    }
+
+    /**
+     * When the log is compacted, if the cleanup policy of its topic asks for that (G1.3).
+     *
+     * @param dirtyRatio a round is due when more than this share of the bytes is new since the last one (0 .. 1)
+     * @param minLagMs a segment waits until its newest record is this old
+     * @param maxLagMs a round is due when a record has waited this long
+     */
+    public record Compaction(double dirtyRatio, long minLagMs, long maxLagMs) {
+        public Compaction {
+            check(dirtyRatio >= 0 && dirtyRatio <= 1 && minLagMs >= 0 && maxLagMs >= 1);
         }
     }
 
@@ -110,21 +125,25 @@ public record LogSettings(
     }
 
     public LogSettings withSegments(Segments changed) {
-        return new LogSettings(changed, retention, maxMessageBytes, index, disk, producerIdExpirationMs);
+        return new LogSettings(changed, retention, compaction, maxMessageBytes, index, disk, producerIdExpirationMs);
     }
 
     public LogSettings withRetention(long ms, long bytes) {
         return new LogSettings(
-                segments, new Retention(ms, bytes), maxMessageBytes, index, disk, producerIdExpirationMs);
+                segments, new Retention(ms, bytes), compaction, maxMessageBytes, index, disk, producerIdExpirationMs);
+    }
+
+    public LogSettings withCompaction(Compaction changed) {
+        return new LogSettings(segments, retention, changed, maxMessageBytes, index, disk, producerIdExpirationMs);
     }
 
     public LogSettings withMaxMessageBytes(int bytes) {
-        return new LogSettings(segments, retention, bytes, index, disk, producerIdExpirationMs);
+        return new LogSettings(segments, retention, compaction, bytes, index, disk, producerIdExpirationMs);
     }
 
     public LogSettings withIndexSpacing(int memoryBytes, int storedBytes) {
         IndexSpacing spacing = new IndexSpacing(memoryBytes, storedBytes);
-        return new LogSettings(segments, retention, maxMessageBytes, spacing, disk, producerIdExpirationMs);
+        return new LogSettings(segments, retention, compaction, maxMessageBytes, spacing, disk, producerIdExpirationMs);
     }
 
     public LogSettings withFlushBytes(long bytes) {
@@ -144,10 +163,11 @@ public record LogSettings(
     }
 
     private LogSettings with(Disk changed) {
-        return new LogSettings(segments, retention, maxMessageBytes, index, changed, producerIdExpirationMs);
+        return new LogSettings(
+                segments, retention, compaction, maxMessageBytes, index, changed, producerIdExpirationMs);
     }
 
     public LogSettings withProducerIdExpiration(long ms) {
-        return new LogSettings(segments, retention, maxMessageBytes, index, disk, ms);
+        return new LogSettings(segments, retention, compaction, maxMessageBytes, index, disk, ms);
     }
 }

@@ -58,7 +58,7 @@ final class LogTail {
             if (position == 0) {
                 active.firstTimestamp = header.maxTimestamp();
             }
-            active.maxTimestamp = Math.max(active.maxTimestamp, header.maxTimestamp());
+            active.maxTimestamp = Math.max(active.maxTimestamp, header.newestRecordMs());
             producers.append(header);
             stagedEnd = header.nextOffset();
             stagedBytes += header.sizeInBytes();

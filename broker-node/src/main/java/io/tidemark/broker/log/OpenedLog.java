@@ -16,13 +16,16 @@ public record OpenedLog(SegmentLog log, long highWatermark, boolean cut) {
      */
     private static final int REPORTED_EPOCHS = 100;
 
-    /** B1, rule 5: reports what the log holds. Call this before anything is appended to the log or cut off it. */
+    /**
+     * B1, rule 5: reports what the log holds. Call this before anything is appended to the log or cut off it. A compacted
+     * log counts only as far as it is complete (G1.37).
+     */
     public SeatReport report(int brokerId, PartitionId id) {
         return new SeatReport(
                 brokerId,
                 id,
                 log.logStartOffset(),
-                log.logEndOffset(),
+                Math.max(log.logStartOffset(), log.cleaned().completeEnd(log.logEndOffset())),
                 log.epochs().newest(REPORTED_EPOCHS));
     }
 }

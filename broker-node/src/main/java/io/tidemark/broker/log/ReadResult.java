@@ -10,6 +10,9 @@ public sealed interface ReadResult {
      */
     record Slice(FileSlice slice, long firstBatchBase, long nextOffset) implements ReadResult {}
 
+    /** Compaction has removed all records from the requested offset up to {@code nextOffset}: repeat the read there. */
+    record Skipped(long nextOffset) implements ReadResult {}
+
     /** No batch can be returned now: none ends at or below the limit, or the first one is larger than allowed. */
     record Empty() implements ReadResult {
         static final Empty INSTANCE = new Empty();

@@ -35,6 +35,9 @@ final class Segment {
     /** Null if the segment is cold. */
     MemoryIndex index;
 
+    /** True once the stored index may describe another file with the same base offset. */
+    volatile boolean replaced;
+
     /** Known damage, in order. */
     private volatile List<Gap> gaps = List.of();
     /** Runs when the last reference was released; null for nothing. */

@@ -3,6 +3,7 @@ package io.tidemark.broker.log;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -41,7 +42,19 @@ final class SegmentList {
         this.byBase = byBase;
     }
 
-    /** Finds the segments in the directory, and deletes the files that an earlier run was about to delete. */
+    /** Finishes the deletions and swaps that an earlier run has begun, and then finds the segments. */
+    static SegmentList recover(Disk disk, Path directory) throws IOException {
+        List<String> names = disk.list(directory);
+        for (String name : names) {
+            if (name.endsWith(Segment.SUFFIX + DELETED)) {
+                disk.delete(directory.resolve(name));
+            }
+        }
+        SegmentSwap.recover(disk, directory, names);
+        return load(disk, directory);
+    }
+
+    /** Finds the segments in the directory, and changes nothing. */
     static SegmentList load(Disk disk, Path directory) throws IOException {
         SegmentList segments = new SegmentList(disk, directory);
         for (String name : disk.list(directory)) {
@@ -49,8 +62,9 @@ final class SegmentList {
             if (base >= 0) {
                 int size = Math.toIntExact(disk.size(directory.resolve(name)));
                 segments.byBase.put(base, new Segment(disk, directory, base, size));
-            } else if (name.endsWith(Segment.SUFFIX + DELETED)) {
-                disk.delete(directory.resolve(name));
+            } else if (SegmentSwap.isDecided(name)) {
+                throw new IOException(directory + " is in the middle of a compaction (" + name
+                        + "): try again if its broker runs, or else start the broker");
             }
         }
         segments.measure();
@@ -65,6 +79,14 @@ final class SegmentList {
             segment.bytesBefore = bytes;
             bytes += segment.size;
         }
+    }
+
+    Disk disk() {
+        return disk;
+    }
+
+    Path directory() {
+        return directory;
     }
 
     boolean isEmpty() {
@@ -187,6 +209,25 @@ final class SegmentList {
         disk.rename(segment.path(), renamed);
         byBase.remove(segment.base());
         segment.releaseThen(() -> deleteLater(renamed, beside));
+    }
+
+    /** Puts the file that a swap has written in the place of its originals; {@code beside} releases them. */
+    void replace(List<Segment> originals, SegmentSummary summary, Executor beside) {
+        Segment segment = new Segment(disk, directory, originals.get(0).base(), summary.size());
+        segment.maxTimestamp = summary.maxTimestamp();
+        segment.agesFromMs = summary.agesFromMs();
+        byBase.put(segment.base(), segment);
+        originals.stream().skip(1).forEach(original -> byBase.remove(original.base()));
+        measure();
+        beside.execute(() -> {
+            for (Segment original : originals) {
+                try {
+                    original.release();
+                } catch (IOException e) {
+                    LOG.warn("cannot close {}, which compaction has replaced: {}", original.path(), e.toString());
+                }
+            }
+        });
     }
 
     private void deleteLater(Path file, Executor beside) {

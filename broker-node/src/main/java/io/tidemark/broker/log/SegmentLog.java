@@ -37,6 +37,7 @@ public final class SegmentLog {
     private final LogTruncation truncation;
     private final RollRule rolls;
     private final LogRetention retention;
+    private final CleanedLog cleaned;
     private LogSettings settings;
     private ProducerStates producers = new ProducerStates();
     private volatile long logStart;
@@ -66,7 +67,8 @@ public final class SegmentLog {
             StoredEpochs epochs,
             CheckpointGuard guard,
             LogSettings settings,
-            Bounds bounds) {
+            Bounds bounds,
+            Completeness completeness) {
         this.id = id;
         this.segments = segments;
         this.index = index;
@@ -79,7 +81,8 @@ public final class SegmentLog {
         this.flushes = new FlushProgress(id, segments, index, bounds.recoveryPoint());
         this.logStart = bounds.logStart();
         this.rolls = new RollRule(id, segments.active());
-        this.retention = new LogRetention(this, index, rolls);
+        this.retention = new LogRetention(this, index);
+        this.cleaned = new CleanedLog(id, segments, index, reader, completeness);
     }
 
     public PartitionId id() {
@@ -125,6 +128,15 @@ public final class SegmentLog {
     /** The idempotent producers, including those of staged batches. */
     public ProducerStates producers() {
         return producers;
+    }
+
+    public CleanedLog cleaned() {
+        return cleaned;
+    }
+
+    /** Returns the segments that compaction may read and replace now (G1.2). */
+    public SealedLog sealed(long highWatermark) {
+        return new SealedLog(this, index, reader.generation(), cleaned.firstDirty(), highWatermark);
     }
 
     public int segmentCount() {
@@ -177,6 +189,11 @@ public final class SegmentLog {
                         || rolls.tooLate(incomingTimestamp, active, settings.segments()));
     }
 
+    /** True if the active segment is too old by the wall clock, although no batch may come any more (G1.5). */
+    public boolean needsRollAt(long nowMs) {
+        return nowMs != NO_CLOCK && rolls.tooOld(nowMs, segments.active(), settings.segments());
+    }
+
     /** Blocking: starts a new segment at the log end offset. No batch may be staged; a flush may be under way. */
     public void roll() throws IOException {
         checkNothingStaged();
@@ -202,6 +219,12 @@ public final class SegmentLog {
      * batch is larger.
      */
     public ReadResult read(long offset, long maxOffset, int maxBytes, boolean atLeastOneBatch) throws IOException {
+        return read(offset, maxOffset, maxBytes, atLeastOneBatch, false);
+    }
+
+    /** @param skipEmpty true to get {@link ReadResult.Skipped} instead of empty batches that others follow (G1.23) */
+    public ReadResult read(long offset, long maxOffset, int maxBytes, boolean atLeastOneBatch, boolean skipEmpty)
+            throws IOException {
         if (segments.isEmpty()) {
             throw new IOException("the log is closed");
         }
@@ -218,12 +241,13 @@ public final class SegmentLog {
                 tail.end(),
                 maxBytes,
                 atLeastOneBatch,
+                skipEmpty && offset < cleaned.completeFrom(),
                 settings.disk().hotBytes());
     }
 
     /** Returns a task that checks whether the batch at {@code offset} is whole. Run it on a thread that may block. */
     public BatchCheck check(long offset) {
-        return reader.check(offset, tail.end());
+        return reader.check(offset, tail.end(), epochs.history());
     }
 
     /** Takes back a task that has run; {@link #damaged} then includes what it found. */
@@ -321,21 +345,39 @@ public final class SegmentLog {
      * Blocking: cuts the log at {@code target}, or at the start of the batch that contains it (S36), and returns the
      * new log end offset. On return the cut is durable (B22), and so is the epoch history without the epochs that start
      * at or above the cut (R6.22). The history is shortened even if no batch is cut off. No flush may be under way.
+     * A compacted log is cut further, to an offset at which it is complete, and starts over if it has none (G1.37).
      */
     public long truncateTo(long target) throws IOException {
         checkNothingStaged();
         Check.that(!flushes.underWay(), "a log is not truncated during a flush");
         Check.that(target >= 0, "truncation to an offset", target, tail.end());
+        long end = Math.min(target, tail.end());
+        if (end >= cleaned.completeFrom()) {
+            cutAtBatch(target);
+            end = tail.end();
+        }
+        // A cut inside a batch ends at the base of that batch, which may be incomplete again.
+        while (end < cleaned.completeFrom()) {
+            long complete = cleaned.completeEnd(end);
+            if (complete <= logStart) {
+                truncateFullyAndStartAt(Math.min(end, logStart));
+            } else {
+                cutAtBatch(complete);
+                cleaned.completeness.cutAt(complete);
+            }
+            end = tail.end();
+        }
+        return end;
+    }
+
+    private void cutAtBatch(long target) throws IOException {
         if (target >= tail.end()) {
             epochs.cut(epochs.history().truncateFromEnd(target));
-            return tail.end();
-        }
-        if (target < segments.first().base()) {
+        } else if (target < segments.first().base()) {
             truncateFullyAndStartAt(target);
-            return tail.end();
+        } else {
+            cut(truncation.at(target, tail.end()));
         }
-        cut(truncation.at(target, tail.end()));
-        return tail.end();
     }
 
     private void cut(LogTruncation.Cut cut) throws IOException {
@@ -361,11 +403,13 @@ public final class SegmentLog {
         flushes.restartAt(offset);
         producers = new ProducerStates();
         epochs.cut(EpochHistory.EMPTY);
+        cleaned.completeness.reset(0);
     }
 
     private void lowerCheckpoints(long newEnd) throws IOException {
         // This log first: a checkpoint written in the meantime must not restore the old values.
         flushes.lower(newEnd);
+        cleaned.firstDirty(Math.min(cleaned.firstDirty(), newEnd));
         logStart = Math.min(logStart, newEnd);
         guard.beforeCut(flushes.recoveryPoint(), newEnd);
     }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.log;
 
+import io.tidemark.config.CleanerConfig;
 import io.tidemark.config.CompressionLevels;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
@@ -96,9 +97,19 @@ public record TopicSettings(
         long segmentBytes =
                 reader.number("segment.bytes", defaults.log().segments().bytes(), 14, Integer.MAX_VALUE);
         long segmentMs = reader.number("segment.ms", defaults.log().segments().ms(), 1, Long.MAX_VALUE);
+        LogSettings.Compaction usual = defaults.log().compaction();
+        LogSettings.Compaction compaction = new LogSettings.Compaction(
+                reader.ratio("min.cleanable.dirty.ratio", usual.dirtyRatio()),
+                reader.number("min.compaction.lag.ms", usual.minLagMs(), 0, Long.MAX_VALUE),
+                reader.number("max.compaction.lag.ms", usual.maxLagMs(), 1, Long.MAX_VALUE));
+        if (cleanup.contains("compact")) {
+            // G1.5: the active segment is never compacted.
+            segmentMs = Math.min(segmentMs, compaction.maxLagMs());
+        }
         long jitterMs =
                 reader.number("segment.jitter.ms", defaults.log().segments().jitterMs(), 0, Long.MAX_VALUE);
         LogSettings log = defaults.log()
+                .withCompaction(compaction)
                 .withSegments(new LogSettings.Segments(
                         (int) reader.number("internal.segment.bytes", segmentBytes, 1, Integer.MAX_VALUE),
                         segmentMs,
@@ -162,6 +173,16 @@ public record TopicSettings(
         String text(String key, String otherwise) {
             String value = image.topicConfig(topic, key, brokerId);
             return value == null ? otherwise : value;
+        }
+
+        double ratio(String key, double otherwise) {
+            String value = image.topicConfig(topic, key, brokerId);
+            try {
+                return value == null ? otherwise : CleanerConfig.ratio(value);
+            } catch (IllegalArgumentException e) {
+                unreadable.accept(key, value);
+                return otherwise;
+            }
         }
 
         long number(String key, long otherwise, long low, long high) {

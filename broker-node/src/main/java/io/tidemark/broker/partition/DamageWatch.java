@@ -92,6 +92,7 @@ public final class DamageWatch {
         } else {
             partition.log().completed(check);
             tell();
+            look(check.continuesAt());
         }
     }
 

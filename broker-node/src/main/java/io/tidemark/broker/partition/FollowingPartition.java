@@ -31,6 +31,12 @@ public final class FollowingPartition {
         return partition.name();
     }
 
+    /** True if replicas of this partition may have different batches for the same offsets. */
+    public boolean compacted() {
+        return partition.settings().compacted()
+                || partition.log() != null && partition.log().cleaned().completeFrom() > 0;
+    }
+
     /** The position of the next fetch; null if this partition must not fetch now. */
     public FetchPosition position() {
         return idle()

@@ -133,6 +133,11 @@ final class LogWriter {
             return;
         }
         unsyncedSinceMs = -1;
+        syncSoon();
+    }
+
+    /** Starts to sync all that is written, or does so after the sync in progress. */
+    void syncSoon() {
         overdue = partition.log().recoveryPoint() < partition.log().logEndOffset();
         countSynced();
     }
@@ -192,6 +197,13 @@ final class LogWriter {
 
     /** Ends the wait of appends for a sync if the topic no longer asks for one. */
     private void apply(TopicSettings newer) {
+        if (newer.compacted()
+                && !partition.settings().compacted()
+                && partition.replica().state() != null) {
+            partition
+                    .loop()
+                    .log(partition.name(), "is compacted from now on, which also removes all records without a key");
+        }
         partition.settings(newer);
         long end = partition.log().logEndOffset();
         if (!synced() && end > partition.replica().logEnd()) {

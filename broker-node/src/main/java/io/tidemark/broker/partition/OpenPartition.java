@@ -58,6 +58,7 @@ final class OpenPartition {
         highWatermark = opened.highWatermark();
         replica = new Replica(
                 id, replicaSettings, log.logStartOffset(), log.logEndOffset(), opened.highWatermark(), log.epochs());
+        replica.completeFrom(log.cleaned().completeFrom());
     }
 
     /** Counts for the topic, and for all topics together. */

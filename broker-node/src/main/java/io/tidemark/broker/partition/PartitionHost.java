@@ -30,7 +30,7 @@ import java.util.function.BiConsumer;
  * </pre>
  *
  * <p>Work that may block, such as a truncation, runs on another thread. It pauses the partition: all other work waits
- * in order, and the log belongs to that thread. Only the regular sync of new records runs beside further appends.
+ * in order, and the log belongs to that thread. Only syncs and the swaps of compaction run beside further appends.
  *
  * <pre>
  *   Opening  --log created or recovered-----------&gt; Running
@@ -56,6 +56,7 @@ public final class PartitionHost {
     private final CoordinatorAccess coordinator;
     private final FollowingPartition following;
     private final LogUpkeep upkeep;
+    private final LogCompaction compaction;
     private final DamageWatch damage;
     private final PartitionEnd end;
     private final Turn turn;
@@ -74,6 +75,7 @@ public final class PartitionHost {
         this.coordinator = new CoordinatorAccess(partition, writes, damage);
         this.following = new FollowingPartition(partition, writer);
         this.upkeep = new LogUpkeep(partition, damage);
+        this.compaction = new LogCompaction(partition, writer, damage);
         this.end = new PartitionEnd(partition, writer, writes, coordinator, following);
         this.turn = new Turn(partition, writer, writes, coordinator, following, damage, end);
     }
@@ -201,6 +203,10 @@ public final class PartitionHost {
     /** Periodic maintenance of the log. */
     public LogUpkeep upkeep() {
         return upkeep;
+    }
+
+    public LogCompaction compaction() {
+        return compaction;
     }
 
     /** Finds records that the disk has damaged. */

@@ -24,11 +24,13 @@ final class Read extends Work {
     /** Null if the read was allowed from the start. */
     private final Fetch fetch;
 
-    private final long offset;
     private final int maxBytes;
     private final boolean atLeastOneBatch;
     private final ReadSink sink;
     private ReadVerdict verdict;
+
+    /** Moves on if compaction has removed the records at the offset that a consumer has asked for. */
+    private long offset;
     /** Why the records could not be loaded into memory; null if nothing went wrong. */
     private Throwable coldProblem;
 
@@ -111,7 +113,7 @@ final class Read extends Work {
         }
         ReadResult result;
         try {
-            result = partition.log().read(offset, allowed.limit(), maxBytes, atLeastOneBatch);
+            result = read(allowed.limit());
         } catch (DamagedLogException e) {
             damage.met(offset);
             damaged(allowed);
@@ -131,7 +133,7 @@ final class Read extends Work {
             sink.read(
                     read.slice(),
                     read.nextOffset() < allowed.limit(),
-                    allowed.highWatermark(),
+                    highWatermark(allowed),
                     allowed.stableOffset(),
                     allowed.logStart());
         } else if (result instanceof ReadResult.Cold cold) {
@@ -143,6 +145,27 @@ final class Read extends Work {
         } else {
             nothing(allowed);
         }
+    }
+
+    private ReadResult read(long limit) throws IOException {
+        while (true) {
+            ReadResult result =
+                    partition.log().read(offset, limit, maxBytes, atLeastOneBatch, fetch instanceof Fetch.OfConsumer);
+            if (!(result instanceof ReadResult.Skipped skipped)) {
+                return result;
+            }
+            offset = skipped.nextOffset();
+        }
+    }
+
+    /**
+     * G1.37: a follower learns from the high watermark how far the batches may be compacted. That of a new leader can be
+     * lower for a moment, although everything that was compacted is committed.
+     */
+    private long highWatermark(ReadVerdict.Allowed allowed) {
+        return fetch instanceof Fetch.OfFollower
+                ? Math.max(allowed.highWatermark(), partition.log().cleaned().completeFrom())
+                : allowed.highWatermark();
     }
 
     /** R4.23: the quota that limits this read, null if none does. */

@@ -1,5 +1,6 @@
 package io.tidemark.broker.partition;
 
+import io.tidemark.broker.compaction.BatchBuilder;
 import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.log.LogStartStore;
 import io.tidemark.broker.log.SegmentLog;
@@ -8,6 +9,8 @@ import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.traffic.Counted;
 import io.tidemark.broker.work.WorkOrder;
 import io.tidemark.model.metadata.ErrorCode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
@@ -167,6 +170,8 @@ public final class Turn implements WorkOrder.Owner {
         if (effect instanceof Effect.SendAlter alter) {
             loop.awaitsFeed(this);
             loop.ports().alter().send(this::tellLater, alter.proposal(), alter.request());
+        } else if (effect instanceof Effect.StageRest rest) {
+            stage(rest);
         } else if (effect instanceof Effect.StartFetching start) {
             loop.fetchers().start(following, start.leader(), start.leaderEpoch());
         } else if (effect instanceof Effect.StopFetching) {
@@ -254,6 +259,20 @@ public final class Turn implements WorkOrder.Owner {
         return null;
     }
 
+    private void stage(Effect.StageRest rest) {
+        try {
+            partition
+                    .log()
+                    .stage(
+                            BatchBuilder.rest(
+                                    following.records().slice(rest.from(), rest.to() - rest.from()), rest.offset()),
+                            rest.epoch());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        loop.stagedIn(this);
+    }
+
     private void storeLogStart(long logStart) {
         LogStartStore starts = loop.ports().logs().starts();
         boolean first = starts.ask(problem -> loop.post(() -> {
@@ -282,8 +301,10 @@ public final class Turn implements WorkOrder.Owner {
         SegmentLog log = partition.log();
         if (effect instanceof Effect.PersistEpochs persist) {
             work.pause(() -> log.persistEpochs(persist.epochs()), () -> null);
+        } else if (effect instanceof Effect.StoreCompleteFrom complete) {
+            work.pause(() -> log.cleaned().completeFrom(log.logEndOffset(), complete.offset()), () -> null);
         } else if (effect instanceof Effect.Truncate cut) {
-            truncate(cut.offset(), () -> log.truncateTo(cut.offset()));
+            truncate(log.cleaned().completeEnd(cut.offset()), () -> log.truncateTo(cut.offset()));
         } else if (effect instanceof Effect.TruncateFully cut) {
             truncate(cut.offset(), () -> log.truncateFullyAndStartAt(cut.offset()));
         } else if (effect instanceof Effect.Stage || effect instanceof Effect.StageFetched) {

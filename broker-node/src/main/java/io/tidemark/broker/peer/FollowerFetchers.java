@@ -89,8 +89,7 @@ public final class FollowerFetchers implements LoopFetchers {
         if (endpoint == null) {
             loop.post(() -> whole.accept(false));
         } else {
-            new RangeRead(loop, links.apply(endpoint), partition.id(), range, settings.partitionMaxBytes(), whole)
-                    .ask();
+            new RangeRead(loop, links.apply(endpoint), partition, range, settings.partitionMaxBytes(), whole).ask();
         }
     }
 

@@ -5,6 +5,7 @@ import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.replica.FetchPosition;
 import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.replica.ReplicaEvent.FetchedBatch.Shape;
 import io.tidemark.broker.traffic.FetchedFrom;
 import io.tidemark.broker.traffic.ReplicationQuota;
 import io.tidemark.model.EpochAndOffset;
@@ -311,7 +312,7 @@ final class LeaderFetch {
                         row.divergingEpoch().epoch(), row.divergingEpoch().endOffset());
         ByteBuffer records = row.records() instanceof MemoryRecords memory ? memory.buffer() : ByteBuffer.allocate(0);
         List<ReplicaEvent.FetchedBatch> batches = new ArrayList<>();
-        if (error == ErrorCode.NONE && !batchesOf(records, batches)) {
+        if (error == ErrorCode.NONE && !batchesOf(records, partition.compacted(), batches)) {
             LOG.warn("[{}] batches fetched from broker {} are damaged, retrying", partition.name(), leader);
             error = ErrorCode.UNKNOWN_SERVER_ERROR;
             batches.clear();
@@ -344,7 +345,7 @@ final class LeaderFetch {
      * Reads the batch headers and verifies every checksum again; returns false if the bytes are not sound batches. A
      * batch that is cut off at the end is ignored.
      */
-    static boolean batchesOf(ByteBuffer records, List<ReplicaEvent.FetchedBatch> batches) {
+    static boolean batchesOf(ByteBuffer records, boolean compacted, List<ReplicaEvent.FetchedBatch> batches) {
         int at = records.position();
         while (records.limit() - at >= BatchHeader.SIZE) {
             BatchHeader header = BatchHeader.read(records, at);
@@ -359,7 +360,12 @@ final class LeaderFetch {
                 return false;
             }
             batches.add(new ReplicaEvent.FetchedBatch(
-                    header.baseOffset(), header.lastOffset(), header.leaderEpoch(), at, at + header.sizeInBytes()));
+                    header.baseOffset(),
+                    header.lastOffset(),
+                    header.leaderEpoch(),
+                    at,
+                    at + header.sizeInBytes(),
+                    header.isThinned() ? Shape.THINNED : compacted ? Shape.GATHERED : Shape.ORIGINAL));
             at += header.sizeInBytes();
         }
         return true;

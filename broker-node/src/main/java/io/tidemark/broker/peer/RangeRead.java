@@ -1,6 +1,7 @@
 package io.tidemark.broker.peer;
 
 import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.replica.ReplicaEvent.FetchedBatch;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
@@ -26,6 +27,7 @@ final class RangeRead implements PeerCallback {
     private final PartitionLoop loop;
     private final PeerLink connection;
     private final PartitionId id;
+    private final boolean compacted;
     private final OffsetRange range;
     private final int maxBytes;
     private final Consumer<Boolean> whole;
@@ -35,13 +37,14 @@ final class RangeRead implements PeerCallback {
     RangeRead(
             PartitionLoop loop,
             PeerLink connection,
-            PartitionId id,
+            FollowingPartition partition,
             OffsetRange range,
             int maxBytes,
             Consumer<Boolean> whole) {
         this.loop = loop;
         this.connection = connection;
-        this.id = id;
+        this.id = partition.id();
+        this.compacted = partition.compacted();
         this.range = range;
         this.maxBytes = maxBytes;
         this.whole = whole;
@@ -86,7 +89,11 @@ final class RangeRead implements PeerCallback {
         List<FetchedBatch> batches = new ArrayList<>();
         if (row.errorCode() == Errors.NONE.code()
                 && row.records() instanceof MemoryRecords records
-                && LeaderFetch.batchesOf(records.buffer(), batches)) {
+                && LeaderFetch.batchesOf(records.buffer(), compacted, batches)) {
+            if (compacted && !batches.isEmpty()) {
+                // An answer to a consumer leaves out the empty batches at its start (G1.23).
+                next = Math.max(next, batches.get(0).baseOffset());
+            }
             for (FetchedBatch batch : batches) {
                 if (batch.baseOffset() > next) {
                     return;

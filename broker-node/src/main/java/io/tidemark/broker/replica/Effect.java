@@ -29,7 +29,18 @@ public sealed interface Effect {
     /** Stage a byte range of the current fetch answer. */
     record StageFetched(int from, int to, int epoch) implements Effect {}
 
-    /** Truncate the log to {@code offset}, sync, and report {@link ReplicaEvent.LogTruncated}. */
+    /** Stage the part from {@code offset} on of the one batch in this byte range of the current fetch answer (G1.24). */
+    record StageRest(int from, int to, int epoch, long offset) implements Effect {}
+
+    /** Record durably that the log is complete only if it ends at or above {@code offset} (G1.37). */
+    record StoreCompleteFrom(long offset) implements Effect {
+        @Override
+        public boolean waits() {
+            return true;
+        }
+    }
+
+    /** Truncate the log to {@code offset} or lower (G1.37), sync, and report {@link ReplicaEvent.LogTruncated}. */
     record Truncate(long offset, String reason) implements Effect {
         @Override
         public boolean waits() {

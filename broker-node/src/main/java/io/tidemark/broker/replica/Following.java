@@ -1,5 +1,6 @@
 package io.tidemark.broker.replica;
 
+import io.tidemark.broker.replica.ReplicaEvent.FetchedBatch.Shape;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.ErrorCode;
@@ -10,6 +11,7 @@ import java.util.List;
  * Follows the leader for one leader epoch: decides where to fetch from, what to append and when to truncate.
  *
  * <pre>
+ *   (start)     --compacted log is incomplete--------&gt; Truncating (G1.37)
  *   Fetching    --answer with records----------------&gt; Fetching at the new end (R6.11, R6.15)
  *   Fetching    --answer diverges--------------------&gt; Truncating (R6.30)
  *   Fetching    --OFFSET_OUT_OF_RANGE----------------&gt; Asking (R6.35)
@@ -71,7 +73,17 @@ final class Following {
                 "follows broker %d with leader epoch %d from offset %d, partition epoch %d, high watermark %d",
                 state.leader(), state.leaderEpoch(), log.end(), state.partitionEpoch(), log.highWatermark());
         effects.add(new Effect.StartFetching(state.leader(), state.leaderEpoch()));
-        return new Following(settings, log, watchers, state);
+        Following following = new Following(settings, log, watchers, state);
+        if (log.incomplete()) {
+            // G1.37: this leader may not have the records for which the last one removed others. The cut comes before
+            // the
+            // first fetch, which could bring this replica into the ISR.
+            String reason = "the copy of compacted records was interrupted before offset " + log.completeFrom();
+            following.phase = Phase.TRUNCATING;
+            effects.sayAlways("fetching again from the last offset at which the log was complete: %s", reason);
+            effects.add(new Effect.Truncate(log.end(), reason));
+        }
+        return following;
     }
 
     /** Newer metadata of the same leader epoch: fetching continues unchanged (R2.43). */
@@ -151,21 +163,26 @@ final class Following {
         while (i < batches.size() && batches.get(i).epoch() <= state.leaderEpoch()) {
             ReplicaEvent.FetchedBatch first = batches.get(i);
             if (log.stagedEnd() == log.logStart()
-                    && first.baseOffset() < log.stagedEnd()
+                    && first.baseOffset() != log.stagedEnd()
+                    && first.baseOffset() <= askedOffset()
                     && first.lastOffset() >= log.stagedEnd()) {
                 // The log starts inside the leader's batch (S29): restart it at the base of that batch. The log start
                 // of the answer is adopted afterwards.
                 phase = Phase.TRUNCATING;
-                askFrom = log.stagedEnd();
+                askFrom = askedOffset();
                 effects.add(new Effect.TruncateFully(
                         first.baseOffset(), "the leader's first batch starts at " + first.baseOffset()));
                 return;
             }
-            if (first.baseOffset() < log.stagedEnd()) {
-                Check.that(i == 0, "fetched batches do not overlap", first.baseOffset(), log.stagedEnd());
+            boolean inside = first.baseOffset() < log.stagedEnd();
+            Check.that(!inside || i == 0, "fetched batches do not overlap", first.baseOffset(), log.stagedEnd());
+            if (inside && first.shape() == Shape.ORIGINAL) {
                 // The log ends inside a batch of the leader (S36): truncate to its base, and fetch the batch whole.
                 truncate(first.baseOffset(), "our end lies inside the leader's batch", effects);
                 return;
+            }
+            if (i == 0) {
+                noteCompacted(answer, effects);
             }
             int epoch = first.epoch();
             Check.that(
@@ -174,19 +191,22 @@ final class Following {
                     epoch,
                     log.epochs().latestEpoch());
             if (epoch > log.epochs().latestEpoch()) {
-                log.epochs(log.epochs().assign(epoch, first.baseOffset()));
+                log.epochs(log.epochs().assign(epoch, Math.max(first.baseOffset(), log.stagedEnd())));
                 effects.add(new Effect.PersistEpochs(log.epochs()));
             }
             int to = first.to();
             long last = first.lastOffset();
             i++;
-            while (i < batches.size() && batches.get(i).epoch() == epoch) {
+            while (!inside && i < batches.size() && batches.get(i).epoch() == epoch) {
                 ReplicaEvent.FetchedBatch next = batches.get(i++);
                 Check.that(next.baseOffset() > last, "offsets of fetched batches increase", next.baseOffset(), last);
                 last = next.lastOffset();
                 to = next.to();
             }
-            effects.add(new Effect.StageFetched(first.from(), to, epoch));
+            effects.add(
+                    inside
+                            ? new Effect.StageRest(first.from(), to, epoch, log.stagedEnd())
+                            : new Effect.StageFetched(first.from(), to, epoch));
             log.stage(last + 1);
             askFrom = -1;
         }
@@ -194,6 +214,17 @@ final class Following {
         leaderStart = answer.logStart();
         if (log.stagedEnd() == log.end()) {
             adoptLeaderMark(effects);
+        }
+    }
+
+    /** G1.37: the leader has removed records only for later ones below its high watermark. */
+    private void noteCompacted(ReplicaEvent.FetchAnswered answer, Effects effects) {
+        for (int i = 0; i < answer.batches().size(); i++) {
+            if (answer.batches().get(i).shape() == Shape.THINNED
+                    && answer.highWatermark() > Math.max(log.end(), log.completeFrom())) {
+                log.completeFrom(answer.highWatermark());
+                effects.add(new Effect.StoreCompleteFrom(answer.highWatermark()));
+            }
         }
     }
 

@@ -23,6 +23,9 @@ final class LogView {
     private long highWatermark;
     private EpochHistory epochs;
 
+    /** While the log ends below this offset, it lacks records that compaction has removed for later ones (G1.37). */
+    private long completeFrom;
+
     LogView(long logStart, long end, long highWatermark, EpochHistory epochs) {
         this.logStart = logStart;
         this.storedStart = logStart;
@@ -54,6 +57,18 @@ final class LogView {
 
     EpochHistory epochs() {
         return epochs;
+    }
+
+    long completeFrom() {
+        return completeFrom;
+    }
+
+    void completeFrom(long offset) {
+        completeFrom = offset;
+    }
+
+    boolean incomplete() {
+        return end < completeFrom;
     }
 
     /** R3.10: brings an offset into the range logStart .. end. */
@@ -93,6 +108,8 @@ final class LogView {
     /** R3.12: the high watermark goes down with the log end offset. */
     void truncated(long start, long newEnd, EpochHistory history) {
         logStart = start;
+        // A log is cut only where it is complete.
+        completeFrom = 0;
         storedStart = Math.min(storedStart, start);
         end = newEnd;
         stagedEnd = newEnd;

@@ -51,6 +51,11 @@ public final class Replica {
         this.log = new LogView(logStart, logEnd, highWatermark, epochs);
     }
 
+    /** Sets, before the first event, the offset from which on a compacted log is complete (G1.37). */
+    public void completeFrom(long offset) {
+        log.completeFrom(offset);
+    }
+
     public Effects step(MonoTime time, ReplicaEvent event) {
         long now = time.ms();
         Effects effects = new Effects();
@@ -206,6 +211,13 @@ public final class Replica {
             effects.add(new Effect.StopFetching());
         }
         if (state.leader() == settings.self()) {
+            if (log.incomplete()) {
+                effects.sayAlways(
+                        "leads with a compacted log that ends at offset %d: keys that were last written between there and offset %d have lost their earlier values, too",
+                        log.end(), log.completeFrom());
+                log.completeFrom(log.end());
+                effects.add(new Effect.StoreCompleteFrom(log.end()));
+            }
             leading = Leading.assume(
                     settings, log, watchers, state, changed.brokers(), changed.index(), before, now, effects);
         } else if (state.hasLeader()) {

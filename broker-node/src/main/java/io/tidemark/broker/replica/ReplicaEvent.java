@@ -71,7 +71,21 @@ public sealed interface ReplicaEvent {
             implements ReplicaEvent {}
 
     /** One batch of a fetch answer: offsets, epoch, and its bytes as a range of the answer's records. */
-    record FetchedBatch(long baseOffset, long lastOffset, int epoch, int from, int to) {}
+    record FetchedBatch(long baseOffset, long lastOffset, int epoch, int from, int to, Shape shape) {
+        /** Says what compaction may have done to a batch. */
+        public enum Shape {
+            /** The batch is as its producer sent it, and the same on every replica. */
+            ORIGINAL,
+            /** The batch has a record for each offset, but the records may come from several batches. */
+            GATHERED,
+            /** Records of the batch were removed. */
+            THINNED
+        }
+
+        public FetchedBatch(long baseOffset, long lastOffset, int epoch, int from, int to) {
+            this(baseOffset, lastOffset, epoch, from, to, Shape.ORIGINAL);
+        }
+    }
 
     /** Start and end of the leader's log, requested after an out-of-range answer (R6.35). */
     record LeaderOffsets(int leaderEpoch, long earliest, long latest) implements ReplicaEvent {}

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  * begin.
  *
  * <p>Work that may block runs on another thread and pauses the partition: everything else waits until it is done. A
- * {@link #flush} runs on another thread, too, but does not pause the partition. Blocking work waits for the flush to
- * end.
+ * {@link #flush} and a {@link #swap} run on other threads, too, but do not pause the partition. Blocking work waits for
+ * both to end.
  *
  * <pre>
  *   Running  --hold, pause------&gt; Paused   --blocking work done--&gt; Running
@@ -73,6 +73,7 @@ public final class WorkOrder {
     private boolean paused;
     private boolean stopped;
     private boolean flushing;
+    private boolean swapping;
     /** Starts the blocking work that waits for the flush in progress; null if none waits. */
     private Runnable afterFlush;
 
@@ -258,9 +259,9 @@ public final class WorkOrder {
         paused = true;
     }
 
-    /** Runs {@code start} now, or when the flush in progress is done. */
+    /** Runs {@code start} now, or when the flush and the swap in progress are done. */
     public void onceFlushed(Runnable start) {
-        if (flushing) {
+        if (flushing || swapping) {
             afterFlush = start;
         } else {
             start.run();
@@ -296,14 +297,28 @@ public final class WorkOrder {
      */
     public void flush(Blocking sync, Consumer<Throwable> then) {
         flushing = true;
-        beside(sync, problem -> flushed(problem, then));
+        beside(sync, problem -> {
+            flushing = false;
+            endedBeside(problem, then);
+        });
     }
 
-    private void flushed(Throwable problem, Consumer<Throwable> then) {
-        flushing = false;
-        // Taken first, because the callback can start the next flush, and queue work behind that one.
-        Runnable start = afterFlush;
-        afterFlush = null;
+    /** Like {@link #flush}, for the replacement of sealed segments (G1.50). One swap at a time; a flush may run too. */
+    public void swap(Blocking swap, Consumer<Throwable> then) {
+        swapping = true;
+        beside(swap, problem -> {
+            swapping = false;
+            endedBeside(problem, then);
+        });
+    }
+
+    private void endedBeside(Throwable problem, Consumer<Throwable> then) {
+        Runnable start = null;
+        if (!flushing && !swapping) {
+            // Taken first, because the callback can start the next flush, and queue work behind that one.
+            start = afterFlush;
+            afterFlush = null;
+        }
         safely(() -> then.accept(problem));
         if (start != null) {
             start.run();

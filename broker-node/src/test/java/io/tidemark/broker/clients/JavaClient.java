@@ -62,6 +62,7 @@ final class JavaClient implements RealClient {
                 case "resume" -> work.resume(first, arguments.get(1), number(arguments, 2));
                 case "rebalance" -> work.rebalance(first, arguments.get(1));
                 case "steady" -> work.steady(first, arguments.get(1), number(arguments, 2));
+                case "latest" -> work.latest(first, number(arguments, 1), number(arguments, 2), number(arguments, 3));
                 case "times" -> work.times(first);
                 case "describe" -> work.describe(first);
                 case "groups" -> work.groups(first);
@@ -164,6 +165,22 @@ final class JavaClient implements RealClient {
             for (Future<RecordMetadata> future : futures) {
                 future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             }
+        }
+
+        void latest(String topic, int from, int last, int sum) {
+            KafkaConsumer<String, String> consumer = consumer(null);
+            TopicPartition partition = new TopicPartition(topic, 0);
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, from);
+            Map<String, Integer> values = new HashMap<>();
+            await("the last offset", () -> {
+                consumer.poll(POLL)
+                        .forEach(record -> values.put(
+                                record.key(), record.value() == null ? 0 : Integer.parseInt(record.value())));
+                return consumer.position(partition) > last;
+            });
+            assertThat(values.values().stream().mapToInt(Integer::intValue).sum())
+                    .isEqualTo(sum);
         }
 
         void assign(String topic, int count) {

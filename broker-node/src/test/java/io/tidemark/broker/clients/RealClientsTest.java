@@ -56,6 +56,7 @@ class RealClientsTest {
         FEATURES.put("resume", "commits stand");
         FEATURES.put("rebalance", "rebalance of 3 members, then 2");
         FEATURES.put("steady", "leader and coordinator killed under writer and group");
+        FEATURES.put("latest", "read a topic while it is compacted");
         FEATURES.put("times", "list offsets by time");
         FEATURES.put("describe", "describe topic and settings");
         FEATURES.put("groups", "list and describe groups");
@@ -75,7 +76,13 @@ class RealClientsTest {
                 root,
                 QuorumHarness.withCore(root, 3, 2_000),
                 3,
-                Map.of("broker.session.timeout.ms", "2000", "auto.create.topics.enable", "false"));
+                Map.of(
+                        "broker.session.timeout.ms",
+                        "2000",
+                        "auto.create.topics.enable",
+                        "false",
+                        "log.cleaner.backoff.ms",
+                        "200"));
     }
 
     @AfterAll
@@ -121,11 +128,29 @@ class RealClientsTest {
             case "group", "resume" -> step(client, feature, topic, group, all);
             case "rebalance" -> step(client, "rebalance", topic, group + "-members");
             case "steady" -> underFailures(client, topic + "-steady", group + "-steady");
+            case "latest" -> whileCompacted(client, topic + "-compacted");
             case "times", "describe" -> step(client, feature, topic);
             case "groups" -> step(client, "groups", group);
             case "delete" -> orElse(step(client, "delete", topic, group), "delete", topic, group);
             default -> throw new IllegalArgumentException(feature);
         };
+    }
+
+    /** Reads from the start, from the middle of a gathered batch, and from the last record. */
+    private static Outcome whileCompacted(RealClient client, String topic) throws Exception {
+        try (CompactedTopic compacted = new CompactedTopic(cluster, topic)) {
+            return IntStream.of(0, 1_700, CompactedTopic.LAST)
+                    .mapToObj(from -> step(
+                            client,
+                            "latest",
+                            topic,
+                            "" + from,
+                            "" + CompactedTopic.LAST,
+                            "" + CompactedTopic.sum(from)))
+                    .filter(outcome -> !outcome.equals(Outcome.WORKS))
+                    .findFirst()
+                    .orElse(Outcome.WORKS);
+        }
     }
 
     private static Outcome step(RealClient client, String step, String... arguments) {

@@ -3,6 +3,7 @@ package io.tidemark.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.broker.replica.ReplicaEvent.FetchedBatch.Shape;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
@@ -272,5 +273,45 @@ class FollowerRulesTest {
         assertThat(world.ask(2).position().offset())
                 .as("asked from where it was, so that the batch comes whole")
                 .isEqualTo(5);
+    }
+
+    /** Returns the effects on broker 2, whose log ends at 5, of a batch with the offsets 3 to 7. */
+    private static List<Effect> compacted(World world, Shape shape) {
+        return world.at(2)
+                .replica
+                .step(
+                        new MonoTime(world.now),
+                        new ReplicaEvent.FetchAnswered(
+                                5,
+                                5,
+                                ErrorCode.NONE,
+                                EpochAndOffset.UNDEFINED,
+                                10,
+                                0,
+                                List.of(new ReplicaEvent.FetchedBatch(3, 7, 0, 0, 99, shape))))
+                .list();
+    }
+
+    /** G1.24, G1.37. */
+    @Test
+    void restOfACompactedBatchIsAppendedAfterTheLogIsMarkedIncomplete() {
+        Effect rest = new Effect.StageRest(0, 99, 0, 5);
+
+        assertThat(compacted(follower("0..9@0", "0..4@0", 2), Shape.GATHERED)).containsExactly(rest);
+        assertThat(compacted(follower("0..9@0", "0..4@0", 2), Shape.THINNED))
+                .containsExactly(new Effect.StoreCompleteFrom(10), rest);
+    }
+
+    /** G1.37. */
+    @Test
+    void onlyAnIncompleteLogIsCutAtANewLeaderEpoch() {
+        World world = follower("0..9@0", "0..4@0", 2);
+        world.at(2).replica.completeFrom(5);
+        world.publish(world.state(1, 6, 2, List.of(1)));
+        assertThat(world.at(2).has(Effect.Truncate.class)).isFalse();
+
+        world.at(2).replica.completeFrom(6);
+        world.publish(world.state(1, 7, 3, List.of(1)));
+        assertThat(world.at(2).has(Effect.Truncate.class)).isTrue();
     }
 }

@@ -4,6 +4,7 @@ import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -178,10 +179,18 @@ final class Consumer {
             if (header.sizeInBytes() > records.limit() - at) {
                 break;
             }
-            PartitionHistory.Batch exposed = history.exposedAt(header.baseOffset());
-            boolean same = exposed != null
-                    && exposed.epoch() == header.leaderEpoch()
-                    && exposed.checksum() == records.getInt(at + 17);
+            long checksum = records.getInt(at + 17);
+            long judged = header.baseOffset();
+            if (sim.compacts()) {
+                List<PartitionHistory.Batch> originals = history.compaction.originals(
+                        LogContent.batch(header, header.crc()), records.slice(at, header.sizeInBytes()));
+                checksum = originals.get(originals.size() - 1).checksum();
+                judged = header.lastOffset();
+                // An answer leaves out the empty batches at its start (G1.23).
+                offset = at == records.position() ? Math.max(offset, header.baseOffset()) : offset;
+            }
+            PartitionHistory.Batch exposed = history.exposedAt(judged);
+            boolean same = exposed != null && exposed.epoch() == header.leaderEpoch() && exposed.checksum() == checksum;
             if (!same && history.losses() == 0) {
                 throw breach(
                         "offset " + header.baseOffset() + " epoch " + header.leaderEpoch() + ", exposed is " + exposed);

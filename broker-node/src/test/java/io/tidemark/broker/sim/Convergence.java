@@ -121,8 +121,7 @@ final class Convergence {
         List<PartitionHistory.Batch> first = null;
         for (int id : state.replicas()) {
             PartitionHost host = host(id, state);
-            LogContent content =
-                    new LogContent(sim.machine(id), host.name(), host.replica().logStart());
+            LogContent content = new LogContent(sim, sim.machine(id), host);
             List<PartitionHistory.Batch> batches =
                     new ArrayList<>(content.readTo(host.replica().logEnd()));
             long from = start;
@@ -131,6 +130,9 @@ final class Convergence {
                 throw new Violation("logs equal", "broker " + id + " " + state + ": " + batches + " / " + first);
             }
             first = batches;
+            if (sim.compacts()) {
+                sim.compactedAway += sim.checks().history(state.id()).compaction.lastRecordsStay(sim.machine(id), host);
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.log.LogName;
+import io.tidemark.broker.partition.PartitionHost;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,15 +15,20 @@ final class LogContent {
 
     private final Machine machine;
     private final LogName name;
+
+    /** Null unless the log is compacted. */
+    private final CompactionChecks compaction;
+
     private final TreeMap<Long, PartitionHistory.Batch> batches = new TreeMap<>();
     private Path segment;
     private int position;
     private long end;
 
-    LogContent(Machine machine, LogName name, long start) {
+    LogContent(Simulation sim, Machine machine, PartitionHost host) {
+        this.compaction = sim.compacts() ? sim.checks().history(host.id()).compaction : null;
         this.machine = machine;
-        this.name = name;
-        this.end = start;
+        this.name = host.name();
+        this.end = host.replica().logStart();
     }
 
     long end() {
@@ -36,6 +42,10 @@ final class LogContent {
     /** Continues reading up to {@code target}; returns the new batches. */
     List<PartitionHistory.Batch> readTo(long target) {
         List<PartitionHistory.Batch> news = new ArrayList<>();
+        if (compaction != null) {
+            // The file may have been replaced since the last call.
+            segment = null;
+        }
         while (end < target) {
             if (segment == null) {
                 segment = segmentOf(end);
@@ -58,16 +68,22 @@ final class LogContent {
                     throw new Violation("log", "broker " + machine.id() + " " + name + " is damaged at " + end);
                 }
                 PartitionHistory.Batch batch = batch(header, file.getInt(position + 17));
-                batches.put(batch.base(), batch);
-                news.add(batch);
-                end = batch.next();
+                for (PartitionHistory.Batch original : compaction == null
+                        ? List.of(batch)
+                        : compaction.originals(batch, file.slice(position, header.sizeInBytes()))) {
+                    if (original.next() > end) {
+                        batches.put(original.base(), original);
+                        news.add(original);
+                        end = original.next();
+                    }
+                }
             }
             position += header.sizeInBytes();
         }
         return news;
     }
 
-    private static PartitionHistory.Batch batch(BatchHeader header, int checksum) {
+    static PartitionHistory.Batch batch(BatchHeader header, int checksum) {
         return new PartitionHistory.Batch(
                 header.baseOffset(),
                 header.nextOffset(),

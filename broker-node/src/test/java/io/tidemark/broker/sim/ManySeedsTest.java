@@ -39,6 +39,19 @@ class ManySeedsTest {
     }
 
     @Test
+    void compactedTopicsKeepTheLastRecordOfEachKey() {
+        long removed = 0;
+        for (long seed = Simulation.COMPACTED_FROM; seed < Simulation.COMPACTED_FROM + SEEDS_A_BLOCK; seed++) {
+            Simulation simulation = errors.watch(seed);
+            assertThat(simulation.run(0).breach())
+                    .as("scripts/dev/sim.sh --seed %d", seed)
+                    .isNull();
+            removed += simulation.compactedAway;
+        }
+        assertThat(removed).as("records that compaction has removed").isGreaterThan(1_000);
+    }
+
+    @Test
     void aSeedHappensTheSameWayTwice() {
         for (long seed = 5_001; seed < 5_006; seed++) {
             Simulation.Outcome one = errors.watch(seed).run(0);

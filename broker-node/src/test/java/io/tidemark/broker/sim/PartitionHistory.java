@@ -31,6 +31,7 @@ final class PartitionHistory {
 
     private record Producer(long id, int epoch) {}
 
+    final CompactionChecks compaction = new CompactionChecks();
     private final PartitionId id;
     private final Map<Place, Long> written = new HashMap<>();
     /** Checksums of all batches that producers have sent to this partition. */

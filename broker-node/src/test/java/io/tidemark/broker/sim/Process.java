@@ -6,9 +6,11 @@ import io.tidemark.broker.api.records.EpochEndHandler;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.api.records.ListOffsetsHandler;
 import io.tidemark.broker.api.records.ProduceHandler;
+import io.tidemark.broker.compaction.Cleaner;
 import io.tidemark.broker.controllers.AlterPartitionSender;
 import io.tidemark.broker.controllers.OutOfServiceReports;
 import io.tidemark.broker.log.DataDirectory;
+import io.tidemark.broker.log.DiskRoom;
 import io.tidemark.broker.log.LogStore;
 import io.tidemark.broker.log.OpenedLog;
 import io.tidemark.broker.log.Removal;
@@ -23,6 +25,7 @@ import io.tidemark.broker.peer.FollowerFetchers;
 import io.tidemark.broker.replica.LeaderLease;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.replica.ReplicaSettings;
+import io.tidemark.config.CompressionLevels;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
@@ -277,7 +280,15 @@ public final class Process {
             built.add(new PartitionLoop(i, loops.size(), sim.queue()::mono, ports));
         }
         partitions = new Partitions(built);
-        TopicSettings topics = TopicSettings.defaults(sim.profile().log());
+        TopicSettings topics = new TopicSettings(
+                sim.profile().log(),
+                "producer",
+                CompressionLevels.DEFAULTS,
+                false,
+                Long.MAX_VALUE,
+                3_600_000,
+                Integer.MAX_VALUE - 8,
+                sim.compacts() ? "compact,delete" : "delete");
         ReplicaSettings replicas = new ReplicaSettings(id(), sim.profile().lagTimeMaxMs(), 50, 500, 200, 20, lease);
         for (int i = 0; i < found.size(); i++) {
             PartitionId partition = found.get(i).id();
@@ -348,6 +359,13 @@ public final class Process {
         every(STORED_POINTS_MS, this::storePoints);
         every(Controllers.HEARTBEAT_MS, this::checkLease);
         every(RETENTION_MS, this::applyRetention);
+        if (sim.compacts()) {
+            Cleaner cleaner = new Cleaner(new SimCleanerHost(sim, this, chance), new DiskRoom(0), chance::bits);
+            every(
+                    chance.between(200, 3_000),
+                    () -> loops().forEach(loop -> loop.post(() -> List.copyOf(loop.hosts())
+                            .forEach(host -> host.compaction().offerTo(cleaner, SegmentLog.NO_CLOCK)))));
+        }
     }
 
     // ---- metadata ----

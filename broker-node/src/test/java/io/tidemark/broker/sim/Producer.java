@@ -89,13 +89,19 @@ final class Producer {
 
     private byte[] nextBatch() {
         number++;
-        count = chance.between(1, 4);
+        count = sim.compacts() ? 1 : chance.between(1, 4);
         SimpleRecord[] records = new SimpleRecord[count];
         for (int i = 0; i < count; i++) {
             byte[] value = new byte[chance.between(12, 120)];
             byte[] name = ("p" + node + "-" + number + "." + i).getBytes(StandardCharsets.UTF_8);
             System.arraycopy(name, 0, value, 0, Math.min(name.length, value.length));
-            records[i] = new SimpleRecord(Simulation.WALL_START_MS + sim.queue().now() / 1000, value);
+            long timeMs = Simulation.WALL_START_MS + sim.queue().now() / 1000;
+            records[i] = sim.compacts()
+                    ? new SimpleRecord(
+                            timeMs,
+                            ("key-" + chance.between(1, 20)).getBytes(StandardCharsets.UTF_8),
+                            chance.oneIn(8) ? null : value)
+                    : new SimpleRecord(timeMs, value);
         }
         MemoryRecords built = idempotent
                 ? MemoryRecords.withIdempotentRecords(Compression.NONE, node, epoch, sequence, records)

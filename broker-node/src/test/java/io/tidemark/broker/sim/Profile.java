@@ -58,22 +58,23 @@ record Profile(
 
     private static final Set<Fault> DAMAGE = EnumSet.of(Fault.OLDER_COPY, Fault.CUT_LOG);
 
-    static Profile of(Chance chance) {
+    static Profile of(Chance chance, boolean compacts) {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (Fault fault : EnumSet.complementOf(EnumSet.copyOf(DAMAGE))) {
             if (chance.oneIn(2)) {
                 faults.add(fault);
             }
         }
-        int segment = chance.between(2, 16) << 10;
+        int segment = chance.between(2, 16) << (compacts ? 7 : 10);
         // Keep this order: another one would change the run of every seed.
         int flush = chance.between(2, 24) << 10;
         int hot = chance.oneIn(3) ? 4096 : 1 << 20;
-        int retention = chance.oneIn(4) ? chance.between(8, 64) << 10 : -1;
+        int retention = chance.oneIn(4) ? chance.between(8, 64) << (compacts ? 8 : 10) : -1;
         boolean synced = chance.oneIn(4);
         LogSettings log = new LogSettings(
                 new LogSettings.Segments(segment, 86_400_000L),
                 new LogSettings.Retention(-1, retention),
+                new LogSettings.Compaction(0.2, 0, Long.MAX_VALUE),
                 1 << 20,
                 new LogSettings.IndexSpacing(256, 1024),
                 new LogSettings.Disk(new LogSettings.Flush(flush, Long.MAX_VALUE, Long.MAX_VALUE), hot, synced),

@@ -45,6 +45,10 @@ final class ReplicaChecks {
         final LogContent content;
         long exposedTo;
         int ledIn = -1;
+
+        /** The first dirty offset and the partition epoch with which the compacted log was last checked. */
+        List<Long> checkedAt = List.of();
+
         /** When the controllers started the epoch in which the replica leads. */
         long ledSince;
 
@@ -94,6 +98,26 @@ final class ReplicaChecks {
             leads(process, host, replica, replicaKnown, history, before);
         }
         exposes(process, host, replica, replicaKnown, history, before);
+        if (sim.compacts()) {
+            compacted(process, host, replicaKnown, history);
+        }
+    }
+
+    /** Checks the log after each round, after each truncation, and whenever the ISR changes. */
+    private void compacted(Process process, PartitionHost host, Known one, PartitionHistory history) {
+        PartitionState state = host.replica().state();
+        boolean incomplete = host.replica().logEnd() < host.log().cleaned().completeFrom();
+        if (incomplete && host.replica().leads()) {
+            history.compaction.incompleteLeader(host.replica().logEnd());
+        }
+        if (state == null || incomplete || host.paused()) {
+            return;
+        }
+        List<Long> now = List.of(host.log().cleaned().firstDirty(), (long) state.partitionEpoch());
+        if (!now.equals(one.checkedAt)) {
+            one.checkedAt = now;
+            history.compaction.lastRecordsStay(process.machine(), host);
+        }
     }
 
     /**
@@ -146,8 +170,8 @@ final class ReplicaChecks {
         return one;
     }
 
-    private static Known anew(Process process, PartitionHost host, Replica replica, Known earlier) {
-        Known one = new Known(process, new LogContent(process.machine(), host.name(), replica.logStart()));
+    private Known anew(Process process, PartitionHost host, Replica replica, Known earlier) {
+        Known one = new Known(process, new LogContent(sim, process.machine(), host));
         if (earlier != null && earlier.process == process) {
             one.ledIn = earlier.ledIn;
             one.ledSince = earlier.ledSince;

@@ -60,6 +60,12 @@ final class Simulation {
             long digest,
             List<String> last) {}
 
+    /** From this seed on, all topics are compacted. */
+    static final long COMPACTED_FROM = 1_000_000_000;
+
+    /** The number of records that compaction has removed from the logs at the end of the run. */
+    long compactedAway;
+
     private final long seed;
     private final EventQueue queue = new EventQueue();
     private final Trace trace = new Trace(queue);
@@ -99,7 +105,7 @@ final class Simulation {
         this.seed = seed;
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
-        this.profile = change.apply(Profile.of(chance.fork()));
+        this.profile = change.apply(Profile.of(chance.fork(), compacts()));
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
         this.controllers = new Controllers(queue, trace, chance.fork(), checks);
@@ -123,6 +129,10 @@ final class Simulation {
 
     Trial trial() {
         return trial;
+    }
+
+    boolean compacts() {
+        return seed >= COMPACTED_FROM;
     }
 
     Profile profile() {

@@ -290,7 +290,8 @@ class SafeToStopTest {
                         .and(SafeToStop.controllers(members, List.of(101, 102)))
                         .safe())
                 .isFalse();
-        assertThat(text(SafeToStop.brokers(status, List.of(1, 2)))).anyMatch(line -> line.endsWith("1 of 1 partitions would refuse acks=all"));
+        assertThat(text(SafeToStop.brokers(status, List.of(1, 2))))
+                .anyMatch(line -> line.endsWith("1 of 1 partitions would refuse acks=all"));
         assertThat(text(SafeToStop.brokers(status, List.of(1, 2, 3))))
                 .anyMatch(line -> line.endsWith("1 of 1 partitions would have no leader"));
     }

@@ -1,6 +1,7 @@
 package io.tidemark.model.metadata;
 
 import io.tidemark.config.AddressCounts;
+import io.tidemark.config.CleanerConfig;
 import io.tidemark.config.KafkaKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.Keys;
@@ -8,6 +9,7 @@ import io.tidemark.config.KnownKeys;
 import io.tidemark.model.WholeNumbers;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -70,7 +72,7 @@ public final class BrokerKeys {
     public static boolean legal(String key, String value) {
         Key.Range range = OWN.get(key).range();
         return range == null
-                ? overrides(value)
+                ? parses(value, key.equals(CleanerConfig.RATE) ? CleanerConfig::rate : AddressCounts::parse)
                 : WholeNumbers.between(range.min(), range.max()).test(value);
     }
 
@@ -90,10 +92,9 @@ public final class BrokerKeys {
         return own != null ? own : image.configs(ConfigResource.CLUSTER_DEFAULT).get(key);
     }
 
-    private static boolean overrides(String value) {
+    private static boolean parses(String value, Function<String, ?> parser) {
         try {
-            AddressCounts.parse(value);
-            return true;
+            return parser.apply(value) != null;
         } catch (IllegalArgumentException e) {
             return false;
         }

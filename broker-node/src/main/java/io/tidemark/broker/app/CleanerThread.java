@@ -1,0 +1,132 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.compaction.Cleaner;
+import io.tidemark.broker.log.DiskRoom;
+import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.loop.Partitions;
+import io.tidemark.config.BrokerConfig;
+import io.tidemark.config.CleanerConfig;
+import io.tidemark.model.metadata.BrokerKeys;
+import io.tidemark.model.metadata.ClusterImage;
+import java.security.SecureRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Runs the cleaner of a broker on a thread of its own, and has the partitions offer their logs to it regularly. */
+final class CleanerThread implements Cleaner.Host {
+    private static final int SLICE_BYTES = 256 << 10;
+    private static final long LATE_NANOS = 5_000_000;
+
+    /** Limits of the time between two checks of the back-off, which a request may change. */
+    private static final long SHORTEST_TICK_MS = 100;
+
+    private static final long LONGEST_TICK_MS = 1_000;
+
+    private final int brokerId;
+    private final CleanerConfig config;
+    private final BrokerThreads threads;
+    private final Partitions partitions;
+    private final Supplier<ClusterImage> image;
+    private final Consumer<String> fatal;
+    private final Cleaner cleaner;
+    private final AtomicBoolean late = new AtomicBoolean();
+    private volatile long lookedNanos = System.nanoTime();
+
+    /** @param fatal receives the reason if the cleaner cannot continue, and ends the process */
+    CleanerThread(
+            BrokerConfig config,
+            BrokerThreads threads,
+            Partitions partitions,
+            DiskRoom room,
+            Supplier<ClusterImage> image,
+            Consumer<String> fatal) {
+        this.brokerId = config.nodeId();
+        this.config = config.log().cleaner();
+        this.threads = threads;
+        this.partitions = partitions;
+        this.image = image;
+        this.fatal = fatal;
+        this.cleaner = new Cleaner(this, room, new SecureRandom());
+    }
+
+    /** @param soundTime returns the wall clock, or {@code SegmentLog.NO_CLOCK} while it is in doubt */
+    void start(AllHosts hosts, LongSupplier soundTime) {
+        long backoffMs = (long) setting(CleanerConfig.BACKOFF, config.backoffMs());
+        if (msSinceLook() >= backoffMs) {
+            lookedNanos = System.nanoTime();
+            long wallMs = soundTime.getAsLong();
+            hosts.post(host -> host.compaction().offerTo(cleaner, wallMs));
+        }
+        after(
+                TimeUnit.MILLISECONDS.toNanos(Math.max(SHORTEST_TICK_MS, Math.min(LONGEST_TICK_MS, backoffMs))),
+                () -> start(hosts, soundTime));
+    }
+
+    /** The time since the cleaner last searched for logs to compact. Any thread may call this. */
+    long msSinceLook() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lookedNanos);
+    }
+
+    /** Ends the thread after its current slice, and gives up the round in progress. */
+    void stop() {
+        if (threads.stopCleaner()) {
+            cleaner.close();
+        }
+    }
+
+    @Override
+    public void after(long nanos, Runnable task) {
+        threads.onCleaner(nanos, () -> {
+            try {
+                task.run();
+            } catch (Throwable e) {
+                // The cleaner handles the failures of rounds itself. Without it, compacted logs would fill the disk.
+                fatal.accept("the log cleaner failed: " + e);
+            }
+        });
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long wallMs() {
+        return System.currentTimeMillis();
+    }
+
+    /** Measures how long a task waits for each loop; the next call has the result. */
+    @Override
+    public boolean loopsLate() {
+        long postedNanos = System.nanoTime();
+        for (PartitionLoop loop : partitions.loops()) {
+            loop.post(() -> {
+                if (System.nanoTime() - postedNanos > LATE_NANOS) {
+                    late.set(true);
+                }
+            });
+        }
+        return late.getAndSet(false);
+    }
+
+    @Override
+    public Cleaner.Limits limits() {
+        long tableBytes = (long) setting(CleanerConfig.TABLE, config.tableBytes());
+        double rate = setting(CleanerConfig.RATE, config.bytesPerSecond());
+        // A slice is the work of a second at most, so that a low limit can be raised again without a long wait.
+        return new Cleaner.Limits(
+                (int) Math.min(SLICE_BYTES, rate),
+                Math.min(tableBytes, Runtime.getRuntime().maxMemory() / 4),
+                rate);
+    }
+
+    /** Returns the value that a request has set, or else that of the file. Earlier versions stored values unchecked. */
+    private double setting(String key, double ofFile) {
+        String value = BrokerKeys.value(image.get(), brokerId, key);
+        return value != null && BrokerKeys.legal(key, value) ? Double.parseDouble(value) : ofFile;
+    }
+}

@@ -1,0 +1,89 @@
+package io.tidemark.broker.health;
+
+import io.tidemark.broker.compaction.Backlog;
+import io.tidemark.broker.compaction.CompactionStatus;
+import io.tidemark.broker.loop.OnLoops;
+import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.partition.LogCompaction;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.node.MetricName;
+import io.tidemark.node.MetricSink;
+import io.tidemark.node.MetricSource;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** The metrics of compaction, under Kafka's names (G1.62). Called on any thread but a partition loop. */
+public final class CleanerMetrics implements MetricSource {
+    private static final long PATIENCE_MS = 5_000;
+
+    private final Partitions partitions;
+    private final Path directory;
+    private final LongSupplier msSinceLook;
+
+    /** @param msSinceLook returns the time since the cleaner last searched for logs to compact */
+    public CleanerMetrics(Partitions partitions, Path directory, LongSupplier msSinceLook) {
+        this.partitions = partitions;
+        this.directory = directory;
+        this.msSinceLook = msSinceLook;
+    }
+
+    @Override
+    public void collect(MetricSink sink) {
+        List<CompactionStatus> logs = OnLoops.ask(partitions.loops(), CleanerMetrics::statuses, PATIENCE_MS).stream()
+                .flatMap(List::stream)
+                .toList();
+        Optional<CompactionStatus.Done> last = logs.stream()
+                .map(CompactionStatus::last)
+                .filter(Objects::nonNull)
+                .max(Comparator.comparingLong(CompactionStatus.Done::atMs));
+        sink.gauge(
+                cleaner("max-clean-time-secs"),
+                last.map(round -> round.tookMs() / 1000.0).orElse(0.0));
+        sink.gauge(
+                cleaner("max-buffer-utilization-percent"),
+                last.map(round -> 100 * round.tableUse()).orElse(0.0));
+        sink.gauge(
+                cleaner("cleaner-recopy-percent"),
+                last.map(round -> 100.0 * round.bytesAfter() / round.bytesBefore())
+                        .orElse(0.0));
+        sink.gauge(
+                cleaner("max-compaction-delay-secs"),
+                backlogs(logs).mapToLong(Backlog::overdueMs).max().orElse(0) / 1000);
+        sink.gauge(
+                manager("max-dirty-percent"),
+                100 * backlogs(logs).mapToDouble(Backlog::ratio).max().orElse(0));
+        sink.gauge(manager("time-since-last-run-ms"), msSinceLook.getAsLong());
+        List<CompactionStatus> failed =
+                logs.stream().filter(log -> log.failure() != null).toList();
+        sink.gauge(manager("uncleanable-partitions-count").with("logDirectory", directory), failed.size());
+        sink.gauge(
+                manager("uncleanable-bytes").with("logDirectory", directory),
+                backlogs(failed).mapToLong(Backlog::dirtyBytes).sum());
+    }
+
+    private static List<CompactionStatus> statuses(PartitionLoop loop) {
+        return loop.hosts().stream()
+                .map(PartitionHost::compaction)
+                .filter(LogCompaction::wanted)
+                .map(LogCompaction::status)
+                .toList();
+    }
+
+    private static Stream<Backlog> backlogs(List<CompactionStatus> logs) {
+        return logs.stream().map(CompactionStatus::backlog).filter(Objects::nonNull);
+    }
+
+    private static MetricName cleaner(String name) {
+        return MetricName.of("kafka.log", "LogCleaner", name);
+    }
+
+    private static MetricName manager(String name) {
+        return MetricName.of("kafka.log", "LogCleanerManager", name);
+    }
+}

@@ -1,0 +1,91 @@
+package io.tidemark.broker.log;
+
+import io.tidemark.model.PartitionId;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Knows how far a log is compacted, and takes in the results of a round. Called on the partition loop only, except for
+ * methods marked "Blocking" and those that any thread may call.
+ */
+public final class CleanedLog {
+    final Completeness completeness;
+    private final PartitionId id;
+    private final SegmentList segments;
+    private final OffsetIndex index;
+    private final LogReader reader;
+    private volatile long firstDirty;
+
+    CleanedLog(PartitionId id, SegmentList segments, OffsetIndex index, LogReader reader, Completeness completeness) {
+        this.id = id;
+        this.segments = segments;
+        this.index = index;
+        this.reader = reader;
+        this.completeness = completeness;
+    }
+
+    /** The offset at which the last round ended (G1.3); 0 before the first. Any thread may call this. */
+    public long firstDirty() {
+        return firstDirty;
+    }
+
+    void firstDirty(long offset) {
+        firstDirty = offset;
+    }
+
+    /**
+     * The log is complete if it ends at or above this offset (G1.37), below which all records were committed. 0 if nothing
+     * was compacted. Any thread may call this.
+     */
+    public long completeFrom() {
+        return completeness.completeFrom();
+    }
+
+    /** Returns the highest offset at or below {@code end} at which the log is complete; 0 if there is none. */
+    public long completeEnd(long end) {
+        return completeness.completeEnd(end);
+    }
+
+    /**
+     * Blocking: records that the log, which ends at {@code end}, is complete from {@code offset} on. A higher offset
+     * announces compacted batches of the leader. The same offset accepts the log as it is.
+     */
+    public void completeFrom(long end, long offset) throws IOException {
+        if (offset > end) {
+            completeness.copies(end, offset);
+        } else {
+            completeness.reset(end);
+        }
+    }
+
+    /**
+     * Returns the task that puts a finished segment in the place of its originals. Returns nothing if the log was cut
+     * since the round began (G1.55), or if one of the originals has left it.
+     *
+     * @param cleanedTo the end of the round: the records that replace the removed ones are below it
+     */
+    public Optional<SegmentSwap> swap(NewSegment replacement, long cleanedTo) {
+        boolean current = replacement.generation == reader.generation()
+                && replacement.originals.stream().allMatch(original -> segments.holding(original.base()) == original);
+        return current
+                ? Optional.of(new SegmentSwap(id, segments, index, completeness, replacement, cleanedTo))
+                : Optional.empty();
+    }
+
+    /**
+     * Takes back a swap that has succeeded.
+     *
+     * @param beside closes the originals: that frees their blocks, which takes long for a large file
+     */
+    public void completed(SegmentSwap swap, Executor beside) {
+        segments.replace(swap.replacement.originals, swap.replacement.summary(), beside);
+    }
+
+    /** G1.54: called when all swaps of a round are completed. */
+    public void roundEnded(SealedLog began, long end) {
+        if (began.generation == reader.generation()) {
+            firstDirty = end;
+        }
+    }
+}

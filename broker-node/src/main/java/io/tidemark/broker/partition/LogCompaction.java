@@ -1,0 +1,127 @@
+package io.tidemark.broker.partition;
+
+import io.tidemark.broker.compaction.Cleanable;
+import io.tidemark.broker.compaction.Cleaner;
+import io.tidemark.broker.compaction.CompactionStatus;
+import io.tidemark.broker.log.LogName;
+import io.tidemark.broker.log.NewSegment;
+import io.tidemark.broker.log.SealedLog;
+import io.tidemark.broker.log.SegmentSwap;
+import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.work.Work;
+import io.tidemark.broker.work.WorkOrder;
+import java.util.function.Consumer;
+
+/** Connects the log of one partition with the broker's cleaner, whose calls it moves to the partition loop. */
+public final class LogCompaction implements Cleanable {
+    private final OpenPartition partition;
+    private final WorkOrder work;
+    private final LogWriter writer;
+    private final DamageWatch damage;
+    private volatile CompactionStatus status = CompactionStatus.UNKNOWN;
+
+    LogCompaction(OpenPartition partition, LogWriter writer, DamageWatch damage) {
+        this.partition = partition;
+        this.work = partition.work();
+        this.writer = writer;
+        this.damage = damage;
+    }
+
+    /**
+     * True if the log is compacted. Before the first metadata a partition has the broker's default policy, which may not
+     * be that of its topic. Called on the partition loop only.
+     */
+    public boolean wanted() {
+        return partition.replica() != null
+                && partition.replica().state() != null
+                && partition.settings().compacted();
+    }
+
+    /**
+     * Offers a compacted log to the cleaner. Called on the partition loop only.
+     *
+     * @param wallClockMs the current time, or {@link SegmentLog#NO_CLOCK}
+     */
+    public void offerTo(Cleaner cleaner, long wallClockMs) {
+        if (!wanted()) {
+            return;
+        }
+        work.add(new Work() {
+            @Override
+            public boolean afterWrite() {
+                return true;
+            }
+
+            @Override
+            public ReplicaEvent run() {
+                if (partition.log().needsRollAt(wallClockMs)) {
+                    work.pause(partition.log()::roll, () -> null);
+                }
+                return null;
+            }
+        });
+        work.run(() -> {
+            SealedLog log = partition.log().sealed(partition.highWatermark());
+            cleaner.offer(this, log, wallClockMs);
+            if (log.limit() == SealedLog.Limit.NOT_SYNCED) {
+                writer.syncSoon();
+            }
+        });
+    }
+
+    @Override
+    public LogName name() {
+        return partition.name();
+    }
+
+    @Override
+    public CompactionStatus status() {
+        return status;
+    }
+
+    @Override
+    public void status(CompactionStatus newer) {
+        status = newer;
+    }
+
+    @Override
+    public void swap(NewSegment segment, long cleanedTo, Consumer<Boolean> then) {
+        Runnable refuse = () -> then.accept(false);
+        onLoop(
+                () -> partition
+                        .log()
+                        .cleaned()
+                        .swap(segment, cleanedTo)
+                        .filter(swap -> wanted())
+                        .ifPresentOrElse(swap -> work.swap(swap::run, problem -> swapped(swap, problem, then)), refuse),
+                refuse);
+    }
+
+    private void swapped(SegmentSwap swap, Throwable problem, Consumer<Boolean> then) {
+        then.accept(problem == null);
+        if (problem == null) {
+            partition.log().cleaned().completed(swap, partition.loop().ports().blocking());
+        } else {
+            work.fail(problem);
+        }
+    }
+
+    @Override
+    public void roundEnded(SealedLog began, long end, Runnable then) {
+        onLoop(
+                () -> {
+                    partition.log().cleaned().roundEnded(began, end);
+                    then.run();
+                },
+                then);
+    }
+
+    @Override
+    public void damagedAt(long offset) {
+        partition.loop().post(() -> damage.met(offset));
+    }
+
+    private void onLoop(Runnable task, Runnable ifStopped) {
+        partition.loop().post(() -> work.run(task, ifStopped));
+    }
+}

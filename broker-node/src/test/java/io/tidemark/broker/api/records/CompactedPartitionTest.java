@@ -1,0 +1,149 @@
+package io.tidemark.broker.api.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.broker.compaction.Cleaner;
+import io.tidemark.broker.log.DiskRoom;
+import io.tidemark.broker.log.SegmentLog;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.TopicState;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Random;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Drives a partition and the cleaner by hand, to see when a round runs (G1.3, G1.5, G1.61). */
+@Tag("core")
+class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
+    private static final long WRITTEN_MS = 1_000_000;
+
+    private final Queue<Runnable> cleanerTasks = new ArrayDeque<>();
+    private final DiskRoom room = new DiskRoom(1);
+    private final Cleaner cleaner = new Cleaner(this, room, new Random(1));
+    private long cleanerMs;
+    private TopicState topic;
+
+    @Test
+    void roundWaitsForTheDirtyRatio() {
+        topic = configured(
+                "cleanup.policy", "compact", "internal.segment.bytes", "1", "min.cleanable.dirty.ratio", "0.4");
+        write("a", "b", "c");
+        assertThat(compactedAt(WRITTEN_MS)).isEqualTo(2);
+        write("d");
+        assertThat(compactedAt(WRITTEN_MS)).isEqualTo(2);
+        write("e");
+        assertThat(compactedAt(WRITTEN_MS)).isEqualTo(4);
+    }
+
+    @Test
+    void youngRecordsWaitForTheMinimumLag() {
+        topic = configured("cleanup.policy", "compact", "internal.segment.bytes", "1", "min.compaction.lag.ms", "500");
+        write("a", "a", "a");
+
+        assertThat(compactedAt(SegmentLog.NO_CLOCK)).isZero();
+        assertThat(compactedAt(WRITTEN_MS + 499)).isZero();
+        assertThat(host().compaction().status().backlog().youngUntilMs()).isEqualTo(WRITTEN_MS + 500);
+        assertThat(compactedAt(WRITTEN_MS + 500)).isEqualTo(2);
+    }
+
+    @Test
+    void maximumLagRollsAndCompactsASilentTopic() {
+        topic = configured(
+                "cleanup.policy", "compact", "max.compaction.lag.ms", "500", "min.cleanable.dirty.ratio", "1");
+        write("a", "a");
+
+        assertThat(compactedAt(WRITTEN_MS)).isZero();
+        assertThat(compactedAt(WRITTEN_MS + 500)).isZero();
+        assertThat(compactedAt(WRITTEN_MS + 501)).isEqualTo(2);
+    }
+
+    @Test
+    void failedRoundIsRetriedAfterAPauseThatDoubles() {
+        topic = configured("cleanup.policy", "compact", "internal.segment.bytes", "1");
+        write("a", "a", "a");
+        room.update(1_000, 10);
+        assertThat(compactedAt(WRITTEN_MS)).isZero();
+        cleanerMs = 1_000;
+        assertThat(compactedAt(WRITTEN_MS)).isZero();
+        assertThat(host().compaction().status().failure().error()).contains("no room");
+
+        room.update(1_000, 1_000);
+        cleanerMs = 2_999;
+        assertThat(compactedAt(WRITTEN_MS)).isZero();
+        cleanerMs = 3_000;
+        assertThat(compactedAt(WRITTEN_MS)).isEqualTo(2);
+        assertThat(host().compaction().status().failure()).isNull();
+    }
+
+    @Test
+    void roundRemovesNothingOnceTheTopicIsNoLongerCompacted() {
+        topic = configured("cleanup.policy", "compact", "internal.segment.bytes", "1", "flush.messages", "1");
+        write("a", "a", "a");
+        long size = host().sizeInBytes();
+        host().compaction().offerTo(cleaner, WRITTEN_MS);
+
+        configure("cleanup.policy", "delete");
+
+        assertThat(compactedAt(WRITTEN_MS)).isZero();
+        assertThat(host().compaction().status().backlog().due())
+                .as("the round had begun")
+                .isTrue();
+        assertThat(host().sizeInBytes()).isEqualTo(size);
+    }
+
+    private void write(String... keys) {
+        for (String key : keys) {
+            produce(
+                    topic,
+                    MemoryRecords.withRecords(
+                            Compression.NONE,
+                            new SimpleRecord(WRITTEN_MS, key.getBytes(StandardCharsets.UTF_8), new byte[1])));
+        }
+    }
+
+    /** Returns the first dirty offset after two looks of the cleaner: the first may only start a sync. */
+    private long compactedAt(long wallMs) {
+        for (int look = 0; look < 2; look++) {
+            host().compaction().offerTo(cleaner, wallMs);
+            for (settle(); !cleanerTasks.isEmpty(); settle()) {
+                cleanerTasks.remove().run();
+            }
+        }
+        return host().log().cleaned().firstDirty();
+    }
+
+    private PartitionHost host() {
+        return loop.host(new PartitionId(topic.id(), 0));
+    }
+
+    @Override
+    public void after(long nanos, Runnable task) {
+        cleanerTasks.add(task);
+    }
+
+    @Override
+    public long nanoTime() {
+        return cleanerMs * 1_000_000;
+    }
+
+    @Override
+    public long wallMs() {
+        return WRITTEN_MS;
+    }
+
+    @Override
+    public boolean loopsLate() {
+        return false;
+    }
+
+    @Override
+    public Cleaner.Limits limits() {
+        return new Cleaner.Limits(100, 1 << 20, Double.MAX_VALUE);
+    }
+}
