@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * the log do not count. Each number has one writing thread; the getters may be called on any thread.
  */
 public final class ControllerCounts {
+    private final AtomicLong commits = new AtomicLong();
+    private final AtomicLong commitMs = new AtomicLong();
     private final long startedMs;
     private final AtomicLong uncleanElections = new AtomicLong();
     private final AtomicLong elrElections = new AtomicLong();
@@ -87,5 +89,21 @@ public final class ControllerCounts {
 
     public long newLeaders() {
         return newLeaders.get();
+    }
+
+    /** Counts an entry that this controller decided {@code tookMs} ago, and that is committed now. */
+    void committed(long tookMs) {
+        commits.incrementAndGet();
+        commitMs.addAndGet(Math.max(0, tookMs));
+    }
+
+    /** The entries that this controller has decided and seen committed. */
+    public long commits() {
+        return commits.get();
+    }
+
+    /** The times from decision to commit of these entries together. */
+    public long commitMs() {
+        return commitMs.get();
     }
 }

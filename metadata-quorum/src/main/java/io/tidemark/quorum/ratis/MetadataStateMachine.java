@@ -263,6 +263,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     private QuorumReply.Answer fold(long term, long index, byte[] bytes, boolean decidedHere) {
         MetadataEntry entry = RecordCodec.decode(bytes);
         ClusterImage before = applied.image();
+        if (decidedHere) {
+            counts.committed(System.currentTimeMillis() - entry.timestampMs());
+        }
         boolean effective = before.chains(entry);
         applied = new AppliedState(before.apply(index, entry), term, index);
         updateLastAppliedTermIndex(term, index);

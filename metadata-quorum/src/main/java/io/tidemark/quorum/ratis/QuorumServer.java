@@ -169,6 +169,13 @@ public final class QuorumServer implements AutoCloseable {
         return division.getRaftLog().getNextIndex() - 1;
     }
 
+    /** The controller that has this one's vote in the present term; -1 if none has. */
+    public int votedFor() throws IOException {
+        RaftPeerId vote =
+                division.getRaftStorage().getMetadataFile().getMetadata().getVotedFor();
+        return vote == null || vote.toString().isEmpty() ? -1 : Integer.parseInt(vote.toString());
+    }
+
     /** Void entries since this process started. Outside of fault tests each one is a bug. */
     public long voidEntries() {
         return machine.voidEntries();
