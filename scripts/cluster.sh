@@ -22,7 +22,8 @@
 #                     and no partition lacks a replica. Works without an active controller, and without any controller
 #   wait-healthy [--timeout S] [--json]  waits until the cluster is healthy, 60 s by default; otherwise like health
 #   why TOPIC PARTITION [--json]  asks the brokers about a partition: which requests are refused, what holds back its high
-#                     watermark, why a replica is not in the ISR, which change is pending. Needs no controller
+#                     watermark, why a replica is not in the ISR, which change is pending. Needs no controller.
+#                     TOPIC-PARTITION works too
 #   start N [--new]   starts a node and waits until it is ready. --new is for a node that was added to the inventory or
 #                     has a new disk: formats its empty directory first, and makes a controller a member of the quorum
 #   stop N [--force]  stops a node like down, but only if it is safe to stop; --force stops it in any case
@@ -903,10 +904,12 @@ ask_all() {
 }
 
 health() {
-  local id lost=''
-  if [[ -e $data/cluster.started ]]; then
-    for id in $(of_role controller); do
-      ! is_here "$id" || [[ -e ${directory[$id]}/meta.properties ]] || lost+=,$id
+  local id lost='' controllers
+  if [[ -e $data/cluster.started && $dry_run == no ]]; then
+    mapfile -t controllers < <(of_role controller)
+    ask_nodes "${controllers[@]}" || true
+    for id in "${controllers[@]}"; do
+      [[ ${state[$id]} == unreachable ]] || has_mark "$id" meta.properties || lost+=,$id
     done
   fi
   ask_all --health ${lost:+--lost "${lost#,}"} "$@"
@@ -1022,6 +1025,10 @@ if [[ -n $on ]]; then
   exit
 fi
 
+# Takes orders-3 for orders 3, unless a number follows: the name of a topic may end like that too.
+if [[ $command == why && ! ${2:-} =~ ^[0-9]+$ && ${1:-} =~ ^(.+)-([0-9]+)$ ]]; then
+  set -- "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}" "${@:2}"
+fi
 if [[ $command == quorum ]]; then
   take_arguments "$name" "${@:2}"
 else

@@ -17,6 +17,8 @@
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
+# shellcheck source-path=SCRIPTDIR source=commands.sh
+source "$(dirname "$0")/commands.sh"
 
 TOOLS=$ROOT/scripts/kafka-tools
 tool=${1:-}
@@ -50,8 +52,9 @@ case $tool in
   verifiable-producer) main=VerifiableProducer ;;
   --fetch) main= ;;
   *)
-    echo "kafka.sh: unknown tool '$tool'" >&2
-    usage | sed -n '/^Tools:/,/^$/p' >&2
+    tools=$(usage | sed -n '/^Tools:/,/^$/p')
+    echo "kafka.sh: unknown tool '$tool'$(did_you_mean "$tool" "$(xargs -n 1 <<<"${tools#Tools:}")")" >&2
+    echo "$tools" >&2
     exit 1
     ;;
 esac

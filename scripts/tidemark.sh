@@ -21,6 +21,8 @@
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
+# shellcheck source-path=SCRIPTDIR source=commands.sh
+source "$(dirname "$0")/commands.sh"
 
 format() {
   "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.node.FormatMain "$@"
@@ -118,5 +120,6 @@ case $command in
   standalone | start) "$command" "$@" ;;
   format | random-uuid) require_java; require_class_path; format "$command" "$@" ;;
   -h | --help) usage ;;
-  *) usage >&2; exit 1 ;;
+  "") usage >&2; exit 1 ;;
+  *) die "unknown command $command$(did_you_mean "$command" standalone start format random-uuid) (--help explains)" ;;
 esac

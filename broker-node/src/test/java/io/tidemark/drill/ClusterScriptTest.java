@@ -216,6 +216,15 @@ class ClusterScriptTest {
         assertThat(asked().get(1)).contains("StatusMain", "--controllers").doesNotContain("--nodes");
     }
 
+    @Test
+    void whyTakesAPartitionAsHealthPrintsIt() throws Exception {
+        cluster("why orders-3 --json");
+        cluster("why orders-3 1");
+
+        assertThat(asked().get(0)).endsWith(" orders 3 --json");
+        assertThat(asked().get(1)).endsWith(" orders-3 1");
+    }
+
     /** Such a controller cannot start, so no node can report the loss. */
     @Test
     void healthKnowsControllersThatLostTheirDirectory() throws Exception {

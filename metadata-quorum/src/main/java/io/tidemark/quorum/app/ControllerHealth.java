@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.DiskSpace;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
@@ -78,8 +79,8 @@ final class ControllerHealth {
     }
 
     private String lost() {
-        return "its directory " + directory + " is gone: the controller runs, but cannot start again. Replace it:"
-                + " cluster.sh quorum replace " + server.nodeId() + " (docs/QUORUM.md)";
+        return "its directory " + directory + " is gone: the controller runs, but cannot start again. Replace it:" + " "
+                + ClusterCommand.of("quorum replace " + server.nodeId()) + " (docs/QUORUM.md)";
     }
 
     /** {@link NodeFacts} of a controller. */
@@ -115,8 +116,8 @@ final class ControllerHealth {
                 ? null
                 : "controller " + voter.id() + " is " + (endIndex - voter.endIndex())
                         + " entries of the metadata log behind and has not caught up for " + behindMs / 1_000
-                        + " s: restart it, and replace it if that does not help (cluster.sh quorum replace "
-                        + voter.id() + ")";
+                        + " s: restart it, and replace it if that does not help ("
+                        + ClusterCommand.of("quorum replace " + voter.id()) + ")";
     }
 
     void collect(MetricSink sink) {

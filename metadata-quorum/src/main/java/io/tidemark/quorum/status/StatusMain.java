@@ -6,6 +6,7 @@ import io.tidemark.model.codec.Json;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.codec.UnreadableException;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.ratis.QuorumAdmin;
@@ -235,8 +236,9 @@ public final class StatusMain implements Callable<Integer> {
                         ? new StatusProbe.Result(
                                 result.controller(),
                                 null,
-                                "its directory is missing. Replace it: cluster.sh quorum replace "
-                                        + result.controller().id() + " (docs/QUORUM.md)")
+                                "its directory is missing. Replace it: "
+                                        + ClusterCommand.of("quorum replace "
+                                                + result.controller().id()) + " (docs/QUORUM.md)")
                         : result)
                 .toList();
     }

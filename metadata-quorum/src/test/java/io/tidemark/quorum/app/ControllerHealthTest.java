@@ -88,6 +88,7 @@ class ControllerHealthTest {
                     .contains("\"state\":\"acting\"")
                     .contains("\"actingController\":101");
             assertThat(get(node, "/metrics").body())
+                    .contains("kafka_server_raftmetrics_current_vote 101")
                     .contains("kafka_controller_kafkacontroller_activecontrollercount 1\n")
                     .contains("kafka_controller_kafkacontroller_globalpartitioncount 0\n")
                     .contains("kafka_controller_kafkacontroller_offlinepartitionscount 0\n")
@@ -141,7 +142,7 @@ class ControllerHealthTest {
                 .isNull();
         assertThat(ControllerHealth.behind(new Member(2, "", 90, now - 100, now - 12_000), 100, now, acts))
                 .isEqualTo("controller 2 is 10 entries of the metadata log behind and has not caught up for 12 s:"
-                        + " restart it, and replace it if that does not help (cluster.sh quorum replace 2)");
+                        + " restart it, and replace it if that does not help (scripts/cluster.sh quorum replace 2)");
         assertThat(ControllerHealth.behind(new Member(2, "", 0, now - 100, -1), 100, now, acts))
                 .as("it never caught up in this term")
                 .contains("not caught up for 60 s");
