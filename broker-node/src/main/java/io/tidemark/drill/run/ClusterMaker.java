@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
@@ -188,16 +187,16 @@ final class ClusterMaker {
             throw new DrillException(
                     "the cluster of " + inventory + " is " + found + " and not " + clusterId + ": nothing was changed");
         }
+        InventoryNodes nodes = new InventoryNodes(script);
         DrillCluster cluster = new DrillCluster(
                 false,
                 false,
                 script,
                 words("metadata-log.sh", inventory, data),
                 work,
-                new InventoryNodes(script).layout(),
+                nodes.layout(),
                 Surroundings.NONE);
-        TreeSet<Integer> absent = new TreeSet<>(cluster.nodes());
-        absent.removeAll(cluster.running());
+        List<Integer> absent = nodes.absent();
         if (!absent.isEmpty()) {
             throw new DrillException(
                     "the nodes " + absent

@@ -1,5 +1,6 @@
 package io.tidemark.drill.run;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.PartitionView;
 import io.tidemark.drill.Waiting;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 /** Waits for the conditions that drill steps name. */
 final class Conditions {
     private static final long USUAL_LIMIT_MS = 60_000;
+    private static final long DOUBT_MS = 5_000;
     /** How many new acks show that a partition accepts writes again. */
     private static final int SOME_ACKS = 20;
 
@@ -73,10 +75,7 @@ final class Conditions {
             case "full-isr" -> this::isFull;
             case "acks" -> acks();
             case "no-leader" -> () -> looks(partition, view -> view.leader() < 0);
-            case "new-leader" ->
-                () -> looks(
-                        partition,
-                        view -> view.leader() >= 0 && view.leader() != leadersBefore.getOrDefault(partition, -1));
+            case "new-leader" -> newLeader(partition);
             case "isr-size" ->
                 () -> looks(partition, view -> view.isr().size() == Integer.parseInt(step.argument("size")));
             case "moved" ->
@@ -84,6 +83,17 @@ final class Conditions {
                         && !admins.moves(partition);
             default -> throw new IllegalStateException(step.words());
         };
+    }
+
+    /** The admin client may keep asking a broker that no controller reaches, so after a while every broker is asked. */
+    private BooleanSupplier newLeader(TopicPartition partition) {
+        int former = leadersBefore.getOrDefault(partition, -1);
+        long doubtMs = System.currentTimeMillis() + DOUBT_MS;
+        RateLimiter rounds = RateLimiter.create(1);
+        return () -> looks(partition, view -> view.leader() >= 0 && view.leader() != former)
+                || System.currentTimeMillis() > doubtMs
+                        && rounds.tryAcquire()
+                        && EachBroker.namesNewLeader(bootstrap, partition, former);
     }
 
     /** Returns a condition that holds once every partition has some new acks, counted from now. */

@@ -45,6 +45,23 @@ final class EachBroker {
         return true;
     }
 
+    /** True if any broker names a leader of the partition other than {@code former}. */
+    static boolean namesNewLeader(String bootstrap, TopicPartition wanted, int former) {
+        for (String broker : bootstrap.split(",")) {
+            try {
+                if (told(broker, List.of(wanted.topic())).stream()
+                        .anyMatch(partition -> partition.partition() == wanted.partition()
+                                && partition.leader() != null
+                                && partition.leader().id() != former)) {
+                    return true;
+                }
+            } catch (DrillException e) {
+                // This broker may be the one that the drill has taken away.
+            }
+        }
+        return false;
+    }
+
     /**
      * Returns what one broker reports: a client sends its first request to the only broker it knows. Throws
      * DrillException if the answer is missing or incomplete.

@@ -103,6 +103,7 @@ final class FaultInjector {
         stopIfClosed();
         Set<Integer> nodes = step.node().isEmpty() ? targetsWithout(step) : finder.find(step);
         check(step, nodes);
+        stopIfClosed();
         conditions.remember(step);
         if (step.harms() && leavesNobody(nodes)) {
             // After this step no broker can answer, and a later step may need the state of the partitions.
@@ -120,6 +121,17 @@ final class FaultInjector {
                 faults.endLast();
             }
         }
+    }
+
+    /** Releases the lock for a moment: a step may be waiting for the end of a timed fault. */
+    private void letFaultsEnd() {
+        try {
+            wait(100);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new DrillException("interrupted", e);
+        }
+        stopIfClosed();
     }
 
     private void stopIfClosed() {
@@ -151,7 +163,7 @@ final class FaultInjector {
             throw new DrillException(step.words() + " is refused: " + reason);
         });
         if (step.harms() && action != Action.ROLL) {
-            guard.await(step, nodes, gone(), this::isClosed);
+            guard.await(step, nodes, this::gone, this::letFaultsEnd);
         }
     }
 
@@ -210,11 +222,11 @@ final class FaultInjector {
             }
             case ROLL ->
                 nodes.forEach(node -> {
-                    guard.await(step, Set.of(node), gone(), this::isClosed);
+                    guard.await(step, Set.of(node), this::gone, this::letFaultsEnd);
                     stopIfClosed();
                     end(Set.of(node), "TERM");
                     start(Set.of(node));
-                    conditions.awaitFullIsr(SETTLE_S, this::stopIfClosed);
+                    conditions.awaitFullIsr(SETTLE_S, this::letFaultsEnd);
                 });
             case WIPE ->
                 nodes.forEach(node -> {

@@ -64,12 +64,21 @@ final class InventoryNodes implements NodeProcesses {
         return racks.size() == 1 ? racks.get(0) : "";
     }
 
+    /** A node on a machine that does not answer counts as running: its faults must still be undone. */
     @Override
     public Set<Integer> running() {
         return rows().stream()
-                .filter(row -> row.state.equals("running") || row.state.equals("paused"))
+                .filter(row -> !row.state.equals("stopped"))
                 .map(Row::id)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the nodes that are stopped, paused or unreachable. */
+    List<Integer> absent() {
+        return rows().stream()
+                .filter(row -> !row.state.equals("running"))
+                .map(Row::id)
+                .toList();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.tidemark.drill.PartitionView;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.NodeWords;
 import io.tidemark.drill.plan.Step;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,15 +28,20 @@ final class NodeFinder {
 
     /** Returns the nodes of a step, and remembers the name that it gives them. Throws DrillException if no node matches. */
     Set<Integer> find(Step step) {
+        return find(step, Set.of());
+    }
+
+    /** Like {@link #find(Step)}, but takes other nodes for the roles of those that earlier steps will have removed. */
+    Set<Integer> find(Step step, Set<Integer> gone) {
         Set<Integer> nodes = new TreeSet<>();
-        step.nodeWords().forEach(words -> nodes.addAll(find(words)));
+        step.nodeWords().forEach(words -> nodes.addAll(find(words, gone)));
         if (!step.as().isEmpty()) {
             named.put(step.as(), nodes);
         }
         return nodes;
     }
 
-    private Set<Integer> find(String words) {
+    private Set<Integer> find(String words, Set<Integer> gone) {
         NodeWords meant = NodeWords.of(words, named.keySet());
         Set<Integer> nodes = switch (meant.kind()) {
             case NAME -> named.get(meant.argument());
@@ -44,13 +50,13 @@ final class NodeFinder {
             case ALL_BROKERS -> cluster.brokers();
             case ALL_CONTROLLERS -> cluster.controllers();
             case ALL_NODES -> new TreeSet<>(cluster.nodes());
-            case ACTING_CONTROLLER -> Set.of(actingController());
+            case ACTING_CONTROLLER -> Set.of(successor(actingController(), cluster.controllers(), gone));
             case OTHER_CONTROLLERS -> {
                 Set<Integer> others = cluster.controllers();
                 others.remove(actingController());
                 yield others;
             }
-            default -> replicas(meant);
+            default -> replicas(meant, gone);
         };
         if (nodes.isEmpty()) {
             throw new DrillException("no node matches '" + words + "' now");
@@ -72,25 +78,35 @@ final class NodeFinder {
         return leader[0];
     }
 
-    private Set<Integer> replicas(NodeWords meant) {
+    private Set<Integer> replicas(NodeWords meant, Set<Integer> gone) {
         TopicPartition partition = FaultInjector.partition(meant.argument());
         PartitionView view = admins.insistOnLook(List.of(partition.topic())).get(partition);
+        int leader = successor(view.leader(), view.isr(), gone);
         Set<Integer> nodes = new TreeSet<>();
         switch (meant.kind()) {
-            case LEADER -> nodes.add(view.leader());
+            case LEADER -> nodes.add(leader);
             case FOLLOWER ->
                 view.isr().stream()
-                        .filter(id -> id != view.leader())
+                        .filter(id -> id != leader && !gone.contains(id))
                         .findFirst()
                         .ifPresent(nodes::add);
             default -> {
                 nodes.addAll(view.replicas());
                 if (meant.kind() == NodeWords.Kind.FOLLOWERS) {
-                    nodes.remove(view.leader());
+                    nodes.remove(leader);
                 }
             }
         }
         nodes.remove(-1);
         return nodes;
+    }
+
+    private static int successor(int present, Collection<Integer> candidates, Set<Integer> gone) {
+        return gone.contains(present)
+                ? candidates.stream()
+                        .filter(id -> !gone.contains(id))
+                        .findFirst()
+                        .orElse(present)
+                : present;
     }
 }

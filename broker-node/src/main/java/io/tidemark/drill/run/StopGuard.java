@@ -10,8 +10,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Protects the clients of a running cluster: refuses steps that take away nodes which are not safe to stop. */
 final class StopGuard {
@@ -31,22 +33,22 @@ final class StopGuard {
     /**
      * Goes through all steps before the first is done, and throws DrillException if one would be refused.
      *
-     * @param finder returns the nodes of a step in the present state of the cluster
+     * @param finder returns the nodes of a step as they would be without the given nodes
      */
-    void rehearse(List<Step> steps, Function<Step, Set<Integer>> finder) {
+    void rehearse(List<Step> steps, BiFunction<Step, Set<Integer>, Set<Integer>> finder) {
         Map<Integer, Long> goneUntilMs = new TreeMap<>();
         long nowMs = 0;
         for (Step step : steps) {
             nowMs = Math.max(step.atMs(), nowMs + step.number("after"));
             long startMs = nowMs;
             goneUntilMs.values().removeIf(untilMs -> untilMs <= startMs);
-            Set<Integer> nodes = finder.apply(step);
+            Set<Integer> nodes = finder.apply(step, goneUntilMs.keySet());
             if (step.action().undoes()) {
                 goneUntilMs.keySet().removeAll(nodes);
             } else if (step.action() == Action.ROLL) {
-                nodes.forEach(node -> require(step, Set.of(node), goneUntilMs.keySet(), () -> false));
+                nodes.forEach(node -> require(step, Set.of(node), goneUntilMs::keySet, () -> false));
             } else if (step.harms()) {
-                require(step, nodes, goneUntilMs.keySet(), () -> false);
+                require(step, nodes, goneUntilMs::keySet, () -> false);
                 if (step.action().lasts()) {
                     long untilMs = step.arguments().containsKey("for") ? nowMs + step.number("for") : Long.MAX_VALUE;
                     nodes.forEach(node -> goneUntilMs.put(node, untilMs));
@@ -59,18 +61,21 @@ final class StopGuard {
      * Waits until the targets are safe to stop, and throws DrillException if they are not after 30 s.
      *
      * @param gone nodes that the drill has taken away already
-     * @param interrupted ends the waiting early
+     * @param between runs between two questions, and may end the waiting with an exception
      */
-    void await(Step step, Set<Integer> targets, Set<Integer> gone, BooleanSupplier interrupted) {
+    void await(Step step, Set<Integer> targets, Supplier<Set<Integer>> gone, Runnable between) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CATCH_UP_S);
-        require(step, targets, gone, () -> System.nanoTime() < deadline && !interrupted.getAsBoolean());
+        require(step, targets, gone, () -> {
+            between.run();
+            return System.nanoTime() < deadline;
+        });
     }
 
-    private void require(Step step, Set<Integer> targets, Set<Integer> gone, BooleanSupplier retry) {
-        Set<Integer> nodes = new TreeSet<>(gone);
-        nodes.addAll(targets);
+    private void require(Step step, Set<Integer> targets, Supplier<Set<Integer>> gone, BooleanSupplier retry) {
         Optional<String> answer;
         do {
+            Set<Integer> nodes = new TreeSet<>(gone.get());
+            nodes.addAll(targets);
             answer = objection.apply(nodes);
         } while (answer.isPresent() && retry.getAsBoolean());
         if (answer.isPresent()) {

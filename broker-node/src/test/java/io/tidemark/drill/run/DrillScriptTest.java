@@ -120,6 +120,8 @@ class DrillScriptTest {
     void wrongUsageNamesTheRemedy() throws Exception {
         assertThat(drill("rnu").output).contains("did you mean run?");
         assertThat(run(SCRIPT.resolveSibling("metadata-log.sh"), "dupm").output).contains("did you mean dump?");
+        assertThat(run(SCRIPT.resolveSibling("tidemark.sh"), "strat").output).contains("did you mean start?");
+        assertThat(run(SCRIPT.resolveSibling("kafka.sh"), "topic").output).contains("did you mean topics?");
         assertThat(drill("run", "--help").status).isZero();
         assertThat(drill("run", "leader-killed", "--inventory", "x.conf").output)
                 .contains("cluster.sh --inventory x.conf cluster-id");
@@ -276,7 +278,7 @@ class DrillScriptTest {
                 Result unsafe = taken(
                         id,
                         cluster,
-                        ON_A_TAKEN_CLUSTER.replace("do: resume, node: paused", "do: kill, node: all brokers"));
+                        ON_A_TAKEN_CLUSTER.replace("do: resume, node: paused", "do: kill, node: leader of orders-0"));
                 assertRefused("nodes 1, 2 together are NOT safe to stop", unsafe);
                 assertThat(unsafe.output).startsWith("cluster own (inventory ").doesNotContain("] pause");
                 assertRefused(
@@ -290,9 +292,9 @@ class DrillScriptTest {
                         .contains("unknown node 3; the cluster has [101, 1, 2]");
                 assertThat(admin.listTopics().names().get()).containsExactly("orders");
 
-                Result result = taken(id, cluster, ON_A_TAKEN_CLUSTER);
+                Result result = taken(id, cluster, ON_A_TAKEN_CLUSTER, "--force");
                 assertThat(result.status).as(result.output).isEqualTo(1);
-                assertThat(result.output).contains("NOT died").doesNotContain("PROBLEM");
+                assertThat(result.output).contains("NOT died").doesNotContain("PROBLEM", "asking safe-to-stop");
                 assertThat(admin.listTopics().names().get()).containsExactly("orders");
                 assertThat(admin.listGroups().all().get()).isEmpty();
 
@@ -347,10 +349,11 @@ class DrillScriptTest {
                 cluster[3]);
     }
 
-    private Result taken(String id, String[] cluster, String text) throws Exception {
+    private Result taken(String id, String[] cluster, String text, String... more) throws Exception {
         List<String> arguments = new ArrayList<>(List.of(
                 "run", Files.writeString(directory.resolve("taken.yaml"), text).toString()));
         arguments.addAll(taken(id, cluster));
+        arguments.addAll(List.of(more));
         return drill(arguments.toArray(String[]::new));
     }
 
@@ -366,6 +369,8 @@ class DrillScriptTest {
         Result result = drill("run", file.toString(), "--data", directory.toString(), "--report", directory.toString());
         assertThat(result.status).as(result.output).isEqualTo(2);
         assertThat(result.output).contains("bad.yaml, line 14: unknown action hit");
+        assertThat(drill("run", file.toString(), "--runs", "2", "--report", directory.toString()).output)
+                .endsWith("---- bad: not run (see above)\n".repeat(2));
     }
 
     /** A Java that finds no class, or has no memory, ends with 1, which would say that something did not hold. */

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -105,5 +106,15 @@ class EachBrokerTest {
         assertThatThrownBy(() -> EachBroker.tellsFullIsr(broker, Set.of("others")))
                 .isInstanceOf(DrillException.class)
                 .hasMessageContaining("others");
+    }
+
+    @Test
+    void newLeaderIsFoundAlthoughTheFirstBrokerIsOutdated() throws IOException {
+        String outdated = broker(1, List.of(1, 2, 3));
+        TopicPartition partition = new TopicPartition("orders", 0);
+
+        assertThat(EachBroker.namesNewLeader(outdated, partition, 1)).isFalse();
+        assertThat(EachBroker.namesNewLeader(outdated + "," + broker(2, List.of(2, 3)), partition, 1))
+                .isTrue();
     }
 }

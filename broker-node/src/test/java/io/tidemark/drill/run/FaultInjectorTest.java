@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +50,7 @@ class FaultInjectorTest {
 
     private DrillCluster cluster;
     private Admins admins;
+    private StopGuard guard = StopGuard.NONE;
     private FaultInjector injector;
 
     @BeforeEach
@@ -79,7 +81,7 @@ class FaultInjectorTest {
                 cluster,
                 admins,
                 new Survival(new Keeps(false, false, false), List.of()),
-                StopGuard.NONE,
+                guard,
                 new Conditions(cluster.bootstrap(), admins, null, List.of()),
                 line -> {});
     }
@@ -217,6 +219,23 @@ class FaultInjectorTest {
 
         assertThat(List.of(state(1), state(101))).doesNotContain("T");
         assertThat(runs(2)).isFalse();
+    }
+
+    @Test
+    void stepWaitsForATimedFaultThatMakesItUnsafe() {
+        guard = new StopGuard(nodes -> nodes.size() > 1 ? Optional.of("too many") : Optional.empty());
+        injector = injector();
+
+        Schedule.run(
+                List.of(
+                        new Step(0, Action.PAUSE, "1", "", Map.of("for", "500"), 1),
+                        new Step(0, Action.KILL, "2", "", Map.of(), 2)),
+                0,
+                injector::run);
+
+        assertThat(runs(2)).isFalse();
+        assertThat(injector.faults().get(0).endMs())
+                .isLessThanOrEqualTo(injector.faults().get(1).startMs());
     }
 
     private boolean runs(int node) {

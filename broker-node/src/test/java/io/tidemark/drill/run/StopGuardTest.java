@@ -51,6 +51,6 @@ class StopGuardTest {
                 """.formatted(steps));
         guard.rehearse(
                 drill.steps(),
-                step -> step.nodeWords().stream().map(Integer::valueOf).collect(Collectors.toSet()));
+                (step, gone) -> step.nodeWords().stream().map(Integer::valueOf).collect(Collectors.toSet()));
     }
 }
