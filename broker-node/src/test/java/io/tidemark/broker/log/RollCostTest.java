@@ -97,7 +97,8 @@ class RollCostTest {
                 new StoredEpochs(new EpochCheckpoint(disk, DIRECTORY), EpochHistory.EMPTY),
                 (recoveryPoint, end) -> {},
                 settings,
-                new SegmentLog.Bounds(0, 0, 0));
+                new SegmentLog.Bounds(0, 0, 0),
+                new Completeness(disk, DIRECTORY, 0));
         log.persistEpochs(EpochHistory.of(0, 0));
     }
 

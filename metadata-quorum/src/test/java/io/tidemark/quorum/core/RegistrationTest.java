@@ -244,7 +244,7 @@ class RegistrationTest {
         seatKept(false, -1, "another boot", true, List.of("dir-2"));
     }
 
-    /** B16: after a loss of power, a broker vouches for the logs of which it acknowledged only synced records. */
+    /** After a loss of power, a broker vouches for the logs of which it acknowledged only synced records. */
     @Test
     void anotherBootKeepsTheSeatsOfSyncedLogs() {
         for (String doubted : List.of("u", "t")) {
