@@ -149,7 +149,8 @@ class ClusterScriptTest {
         return files;
     }
 
-    private static final String DRY = "deploy|deploy --start|format --ignore-formatted|format --from-image FOLDER/image"
+    private static final String DRY = "brokers|nodes|copy-log 1 orders 0 copies|"
+            + "deploy|deploy --start|format --ignore-formatted|format --from-image FOLDER/image"
             + "|up|down|status|status --json|health|health --json|wait-healthy --timeout 5|why t 0|start 1|start 105"
             + "|start 1 --new|start 105 --new|stop 1|stop 105 --force|restart 1|restart 1 --force|safe-to-stop 1|roll|roll --only brokers|kill 1|pause 1|resume 105|quorum members|quorum add 104"
             + "|quorum add 105|quorum remove 103|quorum replace 103 104|quorum replace 103|quorum transfer 102|logs 1"

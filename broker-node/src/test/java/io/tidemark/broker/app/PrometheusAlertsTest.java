@@ -218,7 +218,7 @@ class PrometheusAlertsTest {
             controllerPorts.remove(id).close();
             cluster.quorum().kill(id);
         }
-        expect("TidemarkNoActiveController");
+        expect("TidemarkNoActiveController", "ActiveControllers");
     }
 
     private void expect(String... alerts) {

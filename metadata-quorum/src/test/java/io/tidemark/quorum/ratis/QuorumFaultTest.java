@@ -374,9 +374,12 @@ class QuorumFaultTest {
     }
 
     private void assertSameDigests() {
-        long digest = quorum.converged().digest();
-        assertThat(quorum.servers())
-                .allSatisfy(server -> assertThat(server.image().digest()).isEqualTo(digest));
+        // A new leader may append an entry between the two looks.
+        Awaitility.await().untilAsserted(() -> {
+            long digest = quorum.converged().digest();
+            assertThat(quorum.servers())
+                    .allSatisfy(server -> assertThat(server.image().digest()).isEqualTo(digest));
+        });
     }
 
     private static ClusterImage follow(ClusterImage before, QuorumQuery.PollAnswer answer) {
