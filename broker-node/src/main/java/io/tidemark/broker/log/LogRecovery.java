@@ -329,10 +329,24 @@ public final class LogRecovery {
         return !history.isEmpty()
                 && history.latestEpoch() == lastEpoch
                 && history.entries().get(0).offset() <= logStart
-                && (segments.first().base() < logStart
-                        || LogScan.firstHeader(segments.first())
-                                .map(header -> history.epochAt(header.baseOffset()) == header.leaderEpoch())
-                                .orElse(true));
+                && (segments.first().base() < logStart || matchesFirstBatches());
+    }
+
+    /** One batch alone does not refute the history: no checksum covers its offset and epoch, which may be damaged. */
+    private boolean matchesFirstBatches() throws IOException {
+        int refuting = 0;
+        for (Segment segment : segments.all()) {
+            BatchScanner scanner = segment.scanner(0, BatchScanner.NEAR, Long.MAX_VALUE);
+            for (BatchHeader header = scanner.next(); header != null; header = scanner.next()) {
+                if (history.epochAt(header.baseOffset()) == header.leaderEpoch()) {
+                    return true;
+                }
+                if (++refuting == 2) {
+                    return false;
+                }
+            }
+        }
+        return refuting == 0;
     }
 
     private EpochHistory rebuiltHistory() throws IOException {
