@@ -7,12 +7,14 @@
 #                      batch, --from and --to select offsets
 #   verify             reads everything and checks it: checksums, that no offset is missing, leader epochs
 #   compare            whether the replicas of a partition agree, by a digest of each
+#   repair TOPIC PARTITION  has the running brokers search the partition for damage now, and repair it from each other
+#   skip TOPIC PARTITION FROM TO --reason TEXT  gives up records that no replica can read
 #
-# Without TOPIC all partitions are read. COMMAND --help shows its options; --json prints JSON.
+# Without TOPIC the first three read all partitions; with --json they print JSON. COMMAND --help shows the options.
 #
-# Source:
+# Source of the first three:
 #   by default         all brokers of the inventory (as for cluster.sh) that are on this machine, or broker N with
-#                      --node N. They may be running; the tool only reads
+#                      --node N. They may be running; these commands only read
 #   --dir DIR          a broker's data directory, or a copy of it, or the folder of one partition
 #
 # Examples:
@@ -36,14 +38,14 @@ misused() {
 }
 
 cluster=()
-directories=()
+sources=()
 nodes=()
 while [[ $# -gt 0 ]]; do
   case $1 in
     -h | --help | help) usage; exit 0 ;;
     --inventory | --data) [[ $# -ge 2 ]] || misused "$1 needs a value"; cluster+=("$1" "$2"); shift 2 ;;
     --node) [[ $# -ge 2 ]] || misused "$1 needs a value"; nodes+=("$2"); shift 2 ;;
-    --dir) [[ $# -ge 2 ]] || misused "$1 needs a value"; directories+=(--dir "$2"); shift 2 ;;
+    --dir) [[ $# -ge 2 ]] || misused "$1 needs a value"; sources+=(--dir "$2"); shift 2 ;;
     -*) misused "unknown option $1 (--help explains)" ;;
     *) break ;;
   esac
@@ -53,7 +55,10 @@ command=$1
 shift
 case $command in
   inspect | verify | compare) ;;
-  *) misused "unknown command $command$(did_you_mean "$command" inspect verify compare) (--help explains)" ;;
+  repair | skip)
+    [[ $((${#nodes[@]} + ${#sources[@]})) -eq 0 ]] || misused "$command acts on all replicas, and takes neither --node nor --dir"
+    ;;
+  *) misused "unknown command $command$(did_you_mean "$command" inspect verify compare repair skip) (--help explains)" ;;
 esac
 
 of_cluster() { "$(dirname "$0")/cluster.sh" "${cluster[@]}" "$@"; }
@@ -71,20 +76,36 @@ find_directories() {
   fi
   for entry in "${nodes[@]}"; do
     directory=$(of_cluster directory "$entry")
-    if [[ -d $directory ]]; then directories+=(--dir "$directory"); else away+=("$entry"); fi
+    if [[ -d $directory ]]; then sources+=(--dir "$directory"); else away+=("$entry"); fi
   done
   [[ ${#away[@]} -eq 0 ]] || echo "not read, because this machine does not have their directories: ${away[*]}" >&2
-  [[ ${#directories[@]} -gt 0 ]] || die "this machine has the directory of none of the brokers; --dir names one"
+  [[ ${#sources[@]} -gt 0 ]] || die "this machine has the directory of none of the brokers; --dir names one"
+}
+
+# Adds the addresses of the running brokers to the options.
+find_brokers() {
+  local brokers entry health=
+  brokers=$(of_cluster brokers)
+  export TIDEMARK_NAMED=yes
+  for entry in ${brokers//,/ }; do
+    health+=,${entry%%@*}@$(of_cluster health-address "${entry%%@*}")
+  done
+  sources=(--bootstrap "$(of_cluster bootstrap)" --brokers "${health#,}")
 }
 
 for argument in "$@"; do
   [[ $argument != -h && $argument != --help ]] || help=yes
 done
-[[ ${#directories[@]} -gt 0 || -n ${help:-} ]] || find_directories
+if [[ ${#sources[@]} -eq 0 && -z ${help:-} ]]; then
+  case $command in
+    repair | skip) find_brokers ;;
+    *) find_directories ;;
+  esac
+fi
 require_java
 require_class_path
 read -r -a options <<<"${TIDEMARK_TOOL_HEAP_OPTS:--Xmx256m}"
 options+=(-XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml")
 archive_options broker
 options+=("${ARCHIVE_OPTIONS[@]}")
-exec "$JAVA" "${options[@]}" -cp "$CLASS_PATH" io.tidemark.broker.inspect.LogMain "$command" "${directories[@]}" "$@"
+exec "$JAVA" "${options[@]}" -cp "$CLASS_PATH" io.tidemark.broker.inspect.LogMain "$command" "${sources[@]}" "$@"

@@ -159,18 +159,19 @@ class ArchitectureTest {
         uses("work", "replica").check(MAIN);
         uses("controllers", "replica").check(MAIN);
         uses("compaction", "log").check(MAIN);
-        uses("partition", "compaction", "work", "controllers", "traffic", "replica", "log")
+        uses("scrub", "compaction", "log").check(MAIN);
+        uses("partition", "scrub", "compaction", "work", "controllers", "traffic", "replica", "log")
                 .check(MAIN);
         uses("loop", with(PARTITIONS)).check(MAIN);
         uses("net", "loop", "log").check(MAIN);
         uses("quorum", "controllers", "loop").check(MAIN);
         // Both ends of a connection share one transport, and the core's types that it carries.
-        uses("peer", with(PARTITIONS, "net")).check(MAIN);
+        uses("peer", with(PARTITIONS, "net", "scrub")).check(MAIN);
         // The only adapter to Kafka's group coordinator.
         uses("group", with(PARTITIONS)).check(MAIN);
         uses("api", with(PARTITIONS, "net", "group")).check(MAIN);
         // Reads the state of running parts, and changes nothing.
-        uses("health", with(PARTITIONS, "api", "compaction")).check(MAIN);
+        uses("health", with(PARTITIONS, "api", "compaction", "scrub")).check(MAIN);
     }
 
     @Test

@@ -9,9 +9,17 @@ package io.tidemark.config;
  * @param backoffMs time between two searches for logs to compact
  * @param tableBytes most memory for the keys of one round
  * @param bytesPerSecond most that the cleaner reads and writes
+ * @param scrubIntervalMs time in which all sealed segments are searched for damage (G3.1); -1 or 0 for never
  */
 public record CleanerConfig(
-        double dirtyRatio, long minLagMs, long maxLagMs, long backoffMs, long tableBytes, double bytesPerSecond) {
+        double dirtyRatio,
+        long minLagMs,
+        long maxLagMs,
+        long backoffMs,
+        long tableBytes,
+        double bytesPerSecond,
+        long scrubIntervalMs) {
+    public static final String SCRUB = "log.scrub.interval.ms";
     public static final String BACKOFF = "log.cleaner.backoff.ms";
     public static final String TABLE = "log.cleaner.dedupe.buffer.size";
     public static final String RATE = "log.cleaner.io.max.bytes.per.second";
@@ -23,7 +31,8 @@ public record CleanerConfig(
                 reader.number("log.cleaner.max.compaction.lag.ms"),
                 reader.number(BACKOFF),
                 reader.number(TABLE),
-                reader.decimal(RATE, CleanerConfig::rate));
+                reader.decimal(RATE, CleanerConfig::rate),
+                reader.number(SCRUB));
         if (config.minLagMs > config.maxLagMs) {
             reader.problem("log.cleaner.min.compaction.lag.ms must not be above log.cleaner.max.compaction.lag.ms");
         }

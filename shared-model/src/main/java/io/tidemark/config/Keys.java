@@ -203,6 +203,9 @@ public final class Keys {
                 decimal(CleanerConfig.RATE, Double.MAX_VALUE)
                         .dynamic()
                         .says("Most bytes per second that compaction reads and writes."),
+                number(CleanerConfig.SCRUB, 1_209_600_000, -1, MAX_LONG)
+                        .dynamic()
+                        .says("Milliseconds in which every closed segment is read once to find damage, -1 for never."),
                 number("log.dir.reserve.bytes", 0, MAX_LONG)
                         .says("Bytes of the data disk that clients must leave free, 0 for none: with less, a broker"
                                 + " refuses their records; by default 2 % of the disk, but at most 2 GiB."),

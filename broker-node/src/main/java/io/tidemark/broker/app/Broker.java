@@ -196,7 +196,7 @@ public final class Broker {
                 failures::keepsRole,
                 server::connectionsByListener,
                 new DiskPressure(room, partitions),
-                new CleanerMetrics(partitions, node.path(), cleaner::msSinceLook));
+                new CleanerMetrics(partitions, node.path(), cleaner::msSinceLook, cleaner.scrubber()::bytesRead));
         ApiDispatcher apis = ServedApis.all(
                 config, node, () -> brokerEpoch, publisher, link, groups, partitions, fetches, threads.blocking());
         return BoundListeners.bind(server, config.listeners(), apis);

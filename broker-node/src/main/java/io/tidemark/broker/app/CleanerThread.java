@@ -4,18 +4,22 @@ import io.tidemark.broker.compaction.Cleaner;
 import io.tidemark.broker.log.DiskRoom;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.scrub.Scrubber;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.CleanerConfig;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.RepairOrder;
 import java.security.SecureRandom;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Runs the cleaner of a broker on a thread of its own, and has the partitions offer their logs to it regularly. */
+/** Runs the cleaner and the scrubber of a broker on one thread, and has the partitions offer their logs regularly. */
 final class CleanerThread implements Cleaner.Host {
     private static final int SLICE_BYTES = 256 << 10;
     private static final long LATE_NANOS = 5_000_000;
@@ -24,6 +28,8 @@ final class CleanerThread implements Cleaner.Host {
     private static final long SHORTEST_TICK_MS = 100;
 
     private static final long LONGEST_TICK_MS = 1_000;
+    /** The scrubber finds damage again this long after a restart. */
+    private static final long FIRST_PLAN_MS = 30_000;
 
     private final int brokerId;
     private final CleanerConfig config;
@@ -32,8 +38,11 @@ final class CleanerThread implements Cleaner.Host {
     private final Supplier<ClusterImage> image;
     private final Consumer<String> fatal;
     private final Cleaner cleaner;
+    private final Scrubber scrubber;
     private final AtomicBoolean late = new AtomicBoolean();
     private volatile long lookedNanos = System.nanoTime();
+    private long plannedNanos = System.nanoTime();
+    private long longestPlanMs = FIRST_PLAN_MS;
 
     /** @param fatal receives the reason if the cleaner cannot continue, and ends the process */
     CleanerThread(
@@ -50,6 +59,7 @@ final class CleanerThread implements Cleaner.Host {
         this.image = image;
         this.fatal = fatal;
         this.cleaner = new Cleaner(this, room, new SecureRandom());
+        this.scrubber = new Scrubber(this, cleaner::busy);
     }
 
     /** @param soundTime returns the wall clock, or {@code SegmentLog.NO_CLOCK} while it is in doubt */
@@ -60,9 +70,38 @@ final class CleanerThread implements Cleaner.Host {
             long wallMs = soundTime.getAsLong();
             hosts.post(host -> host.compaction().offerTo(cleaner, wallMs));
         }
+        scrub(hosts);
+        passOrders(hosts);
         after(
                 TimeUnit.MILLISECONDS.toNanos(Math.max(SHORTEST_TICK_MS, Math.min(LONGEST_TICK_MS, backoffMs))),
                 () -> start(hosts, soundTime));
+    }
+
+    private void scrub(AllHosts hosts) {
+        long intervalMs = (long) setting(CleanerConfig.SCRUB, config.scrubIntervalMs());
+        long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - plannedNanos);
+        if (intervalMs <= 0) {
+            plannedNanos = System.nanoTime();
+        } else if (elapsedMs >= Math.min(longestPlanMs, Scrubber.planEveryMs(intervalMs))) {
+            plannedNanos = System.nanoTime();
+            longestPlanMs = Long.MAX_VALUE;
+            hosts.post(host -> host.scrub().offerTo(scrubber));
+            // An offer that comes later counts for the next plan.
+            after(TimeUnit.MILLISECONDS.toNanos(SHORTEST_TICK_MS), () -> scrubber.plan(intervalMs, elapsedMs));
+        }
+    }
+
+    private void passOrders(AllHosts hosts) {
+        Map<String, String> orders = image.get().configs(ConfigResource.CLUSTER_DEFAULT);
+        if (orders.keySet().stream().anyMatch(key -> key.startsWith(RepairOrder.PREFIX))) {
+            hosts.post(host -> RepairOrder.parse(orders.get(RepairOrder.key(host.id())))
+                    .filter(order -> order.isCurrent(wallMs()))
+                    .ifPresent(host.scrub()::carryOut));
+        }
+    }
+
+    Scrubber scrubber() {
+        return scrubber;
     }
 
     /** The time since the cleaner last searched for logs to compact. Any thread may call this. */
@@ -74,6 +113,7 @@ final class CleanerThread implements Cleaner.Host {
     void stop() {
         if (threads.stopCleaner()) {
             cleaner.close();
+            scrubber.close();
         }
     }
 

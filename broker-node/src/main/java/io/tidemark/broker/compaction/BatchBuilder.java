@@ -26,6 +26,18 @@ public final class BatchBuilder {
 
     /** G1.24: returns the part of a batch from {@code offset} on, as a batch of its own. Any thread may call this. */
     public static ByteBuffer rest(ByteBuffer batch, long offset) throws IOException {
+        return part(batch, offset, BatchHeader.read(batch, batch.position()).nextOffset());
+    }
+
+    /** Returns a batch without records for the offsets up to {@code end}, exclusive. Any thread may call this. */
+    public static ByteBuffer empty(long offset, long end, int epoch) throws IOException {
+        BatchBuilder builder = new BatchBuilder();
+        builder.begin(offset);
+        return builder.build(end, epoch, 0);
+    }
+
+    /** Like {@link #rest}, but the part ends at {@code end}, exclusive (G3.5). */
+    public static ByteBuffer part(ByteBuffer batch, long offset, long end) throws IOException {
         ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate());
         BatchHeader header = BatchHeader.read(copy, 0);
         RecordCursor record = new RecordCursor();
@@ -33,11 +45,11 @@ public final class BatchBuilder {
         BatchBuilder builder = new BatchBuilder();
         builder.begin(offset);
         while (record.next()) {
-            if (record.offset() >= offset) {
+            if (record.offset() >= offset && record.offset() < end) {
                 builder.add(record);
             }
         }
-        return builder.buildAs(header);
+        return builder.buildAs(header, end);
     }
 
     void begin(long baseOffset) {
@@ -89,12 +101,16 @@ public final class BatchBuilder {
 
     /** Returns a batch with the last offset, the producer and the attributes of the original. */
     ByteBuffer buildAs(BatchHeader original) throws IOException {
+        return buildAs(original, original.nextOffset());
+    }
+
+    private ByteBuffer buildAs(BatchHeader original, long end) throws IOException {
         // The producer of an empty batch expires by this timestamp.
         if (count == 0 || (original.attributes() & LOG_APPEND_TIME) != 0) {
             maxTimestamp = original.maxTimestamp();
         }
         return build(
-                original.nextOffset(),
+                end,
                 original.leaderEpoch(),
                 original.attributes(),
                 original.producerId(),

@@ -6,7 +6,6 @@ import io.tidemark.broker.log.LogChangedException;
 import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.log.NewSegment;
 import io.tidemark.broker.log.SealedLog;
-import io.tidemark.broker.log.UnreadableException;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -85,6 +84,11 @@ public final class Cleaner {
         host.after(0, () -> consider(partition, log, wallMs));
     }
 
+    /** True during a round. Called on the cleaner's thread. */
+    public boolean busy() {
+        return chosen != null;
+    }
+
     private void consider(Cleanable partition, SealedLog log, long wallMs) {
         CompactionStatus.Failure failure = partition.status().failure();
         if (chosen != null && chosen.partition == partition || failure != null && nowMs() < failure.retryAtMs()) {
@@ -151,7 +155,7 @@ public final class Cleaner {
             try {
                 step.run();
             } catch (IOException | RuntimeException e) {
-                if (round != null && (e instanceof DamagedLogException || e instanceof UnreadableException)) {
+                if (round != null && e instanceof DamagedLogException) {
                     chosen.partition.damagedAt(round.readsAt());
                 }
                 failed(chosen.partition, e);

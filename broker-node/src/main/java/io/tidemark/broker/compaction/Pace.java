@@ -1,7 +1,7 @@
 package io.tidemark.broker.compaction;
 
 /** Sets the pause between two slices of compaction, so that it takes what the partition loops leave (G1.56). */
-final class Pace {
+public final class Pace {
     /** Pauses of 19 times the work leave the cleaner 5 % of a core. */
     private static final double SLOWEST = 19;
 
@@ -19,7 +19,7 @@ final class Pace {
      * @param urgent true if the cleaner needs at least half of a core
      * @param leastNanos the time that the slice and its pause must take, by the limit for bytes per second
      */
-    long pauseAfter(long workNanos, boolean late, boolean urgent, long leastNanos) {
+    public long pauseAfter(long workNanos, boolean late, boolean urgent, long leastNanos) {
         if (late && !lateInWindow) {
             pausePerWork = Math.min(SLOWEST, 2 * pausePerWork);
             lateInWindow = true;

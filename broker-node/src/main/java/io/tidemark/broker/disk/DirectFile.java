@@ -24,7 +24,8 @@ final class DirectFile extends ReadOnlyFile {
         this.path = path;
         this.channel = channel;
         this.block = block;
-        this.blocks = ByteBuffer.allocateDirect(READ_BYTES + block).alignedSlice(block);
+        this.blocks =
+                ByteBuffer.allocateDirect(Math.max(READ_BYTES, block) + block).alignedSlice(block);
     }
 
     /** Throws UnsupportedOperationException or FileSystemException if the file system cannot do this. */

@@ -4,7 +4,6 @@ import io.tidemark.broker.log.Disk;
 import io.tidemark.broker.log.LostWritesException;
 import io.tidemark.broker.log.UnreadableException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
@@ -166,19 +165,6 @@ public final class RealDisk implements Disk {
         }
     }
 
-    /** Transferring a file to /dev/null loads it into the page cache without copying it. */
-    private static final class Sink {
-        static final FileChannel NULL = open();
-
-        private static FileChannel open() {
-            try {
-                return FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-    }
-
     /** An open file. All writes come from one thread; reads and syncs may come from others. */
     private static final class ChannelFile implements File {
         private final Path path;
@@ -209,29 +195,6 @@ public final class RealDisk implements Disk {
         private int readOnce(ByteBuffer target, long position) throws IOException {
             try {
                 return channel.read(target, position);
-            } catch (ClosedChannelException e) {
-                throw e;
-            } catch (IOException e) {
-                throw new UnreadableException(path, e);
-            }
-        }
-
-        @Override
-        public void load(long position, long length) throws IOException {
-            long end = Math.min(position + length, channel.size());
-            for (long at = position; at < end; ) {
-                long moved = loadOnce(at, end - at);
-                if (moved <= 0) {
-                    // The file was truncated meanwhile: nothing is left to load.
-                    return;
-                }
-                at += moved;
-            }
-        }
-
-        private long loadOnce(long position, long length) throws IOException {
-            try {
-                return channel.transferTo(position, length, Sink.NULL);
             } catch (ClosedChannelException e) {
                 throw e;
             } catch (IOException e) {

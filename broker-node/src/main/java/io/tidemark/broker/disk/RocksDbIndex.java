@@ -232,12 +232,13 @@ public final class RocksDbIndex implements OffsetIndex {
 
     @Override
     public void putSummary(PartitionId log, long segmentBase, SegmentSummary summary) throws IOException {
-        byte[] value = ByteBuffer.allocate(32)
+        byte[] value = ByteBuffer.allocate(40)
                 .putInt(summary.size())
                 .putLong(summary.endOffset())
                 .putLong(summary.maxTimestamp())
                 .putInt(summary.lastEpoch())
                 .putLong(summary.sealedMs())
+                .putLong(summary.checkedMs())
                 .array();
         write(batch -> batch.put(IndexKeys.of(log, IndexKeys.SUMMARY, segmentBase), value));
     }
@@ -251,7 +252,8 @@ public final class RocksDbIndex implements OffsetIndex {
         ByteBuffer in = ByteBuffer.wrap(value);
         SegmentSummary summary = new SegmentSummary(in.getInt(), in.getLong(), in.getLong(), in.getInt());
         // Earlier versions wrote no more than that.
-        return Optional.of(in.hasRemaining() ? summary.sealedAt(in.getLong()) : summary);
+        summary = in.hasRemaining() ? summary.sealedAt(in.getLong()) : summary;
+        return Optional.of(in.hasRemaining() ? summary.checkedAt(in.getLong()) : summary);
     }
 
     @Override

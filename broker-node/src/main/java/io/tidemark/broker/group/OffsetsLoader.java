@@ -1,7 +1,9 @@
 package io.tidemark.broker.group;
 
+import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.log.FileSlice;
 import io.tidemark.broker.partition.MarkListener;
+import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.ReadSink;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.node.Threads;
@@ -12,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -34,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetsLoader.class);
     private static final int THREADS = 2;
+    private static final long REPAIR_WAIT_MS = 200;
     /** The loader reports progress after this many offsets, so that the coordinator can drop older snapshots. */
     private static final long FINISH_EVERY = 16_384;
 
@@ -75,8 +79,8 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
         threads.shutdownNow();
     }
 
-    /** The result of one read; {@code slice} is null at the end of the log. */
-    private record Chunk(FileSlice slice, long logStart) {}
+    /** The result of one read; {@code slice} is null at the end of the log and at damaged records. */
+    private record Chunk(FileSlice slice, long logStart, boolean damaged) {}
 
     private final class Load {
         private final TopicPartition tp;
@@ -127,11 +131,16 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
         }
 
         private void replayAll() {
-            startedMs = System.currentTimeMillis();
+            startedMs = startedMs == 0 ? System.currentTimeMillis() : startedMs;
             Chunk chunk = read();
-            while (chunk.slice != null) {
-                replay(chunk.slice);
+            while (chunk.slice != null && replay(chunk.slice, chunk.logStart)) {
                 chunk = read();
+            }
+            if (chunk.damaged || chunk.slice != null) {
+                // G3.7: this broker stays the leader during the repair, so no election would start another load.
+                CompletableFuture.delayedExecutor(REPAIR_WAIT_MS, TimeUnit.MILLISECONDS)
+                        .execute(() -> submit(this, this::replayAll));
+                return;
             }
             next = Math.max(next, chunk.logStart);
             finish();
@@ -161,7 +170,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
             CompletableFuture<Chunk> chunk = new CompletableFuture<>();
             partitions.onLoop(
                     tp.partition(),
-                    host -> host.coordinator().read(epoch, next, readBytes, new ChunkSink(chunk)),
+                    host -> host.coordinator().read(epoch, next, readBytes, new ChunkSink(host, chunk)),
                     () -> chunk.completeExceptionally(lost()));
             try {
                 return chunk.get();
@@ -177,7 +186,9 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
             return new NotLeaderOrFollowerException(tp + " is not led by this broker in leader epoch " + epoch);
         }
 
-        private void replay(FileSlice slice) {
+        /** Returns false at a damaged batch. Reads near the end of a log are not verified. */
+        private boolean replay(FileSlice slice, long logStart) {
+            next = Math.max(next, logStart);
             ByteBuffer buffer = ByteBuffer.allocate(slice.length());
             try {
                 slice.copyTo(buffer);
@@ -187,14 +198,40 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
                 slice.release();
             }
             bytes += buffer.flip().remaining();
-            for (MutableRecordBatch batch :
-                    MemoryRecords.readableRecords(buffer).batches()) {
+            int at = 0;
+            while (at < buffer.limit()) {
+                int size = wholeBatchAt(buffer, at);
+                if (size < 0) {
+                    long offset = next;
+                    partitions.onLoop(tp.partition(), host -> host.damage().met(offset), () -> {});
+                    return false;
+                }
+                MutableRecordBatch batch = MemoryRecords.readableRecords(buffer.slice(at, size))
+                        .batches()
+                        .iterator()
+                        .next();
+                at += size;
                 replay(batch);
                 next = batch.nextOffset();
                 if (next - finished >= FINISH_EVERY) {
                     finish();
                 }
             }
+            return true;
+        }
+
+        /** Returns the size of the batch; -1 unless it is whole and has the next offset. */
+        private int wholeBatchAt(ByteBuffer buffer, int at) {
+            if (buffer.limit() - at < BatchHeader.SIZE) {
+                return -1;
+            }
+            BatchHeader header = BatchHeader.read(buffer, at);
+            boolean whole = header.isPlausible()
+                    && header.baseOffset() <= next
+                    && next < header.nextOffset()
+                    && header.sizeInBytes() <= buffer.limit() - at
+                    && BatchHeader.checksumMatches(buffer, at, header.sizeInBytes());
+            return whole ? header.sizeInBytes() : -1;
         }
 
         private void replay(MutableRecordBatch batch) {
@@ -218,10 +255,10 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
         }
     }
 
-    private record ChunkSink(CompletableFuture<Chunk> chunk) implements ReadSink {
+    private record ChunkSink(PartitionHost host, CompletableFuture<Chunk> chunk) implements ReadSink {
         @Override
         public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
-            if (!chunk.complete(new Chunk(slice, logStart)) && slice != null) {
+            if (!chunk.complete(new Chunk(slice, logStart, false)) && slice != null) {
                 slice.release();
             }
         }
@@ -233,7 +270,11 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
 
         @Override
         public void refused(ErrorCode error, long highWatermark, long logStart) {
-            chunk.completeExceptionally(CoordinatorBatch.exception(error, null));
+            if (!host.failed() && (error == ErrorCode.KAFKA_STORAGE_ERROR || error == ErrorCode.CORRUPT_MESSAGE)) {
+                chunk.complete(new Chunk(null, logStart, true));
+            } else {
+                chunk.completeExceptionally(CoordinatorBatch.exception(error, null));
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.broker.loop.OnLoops;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.partition.LogCompaction;
+import io.tidemark.broker.partition.LogScrub;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
@@ -18,16 +19,18 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** The metrics of compaction, under Kafka's names (G1.62). Called on any thread but a partition loop. */
+/** The metrics of compaction, under Kafka's names (G1.62), and of the scrubber. Not called on a partition loop. */
 public final class CleanerMetrics implements MetricSource {
     private static final long PATIENCE_MS = 5_000;
 
     private final Partitions partitions;
     private final Path directory;
     private final LongSupplier msSinceLook;
+    private final LongSupplier scrubbedBytes;
 
     /** @param msSinceLook returns the time since the cleaner last searched for logs to compact */
-    public CleanerMetrics(Partitions partitions, Path directory, LongSupplier msSinceLook) {
+    public CleanerMetrics(Partitions partitions, Path directory, LongSupplier msSinceLook, LongSupplier scrubbedBytes) {
+        this.scrubbedBytes = scrubbedBytes;
         this.partitions = partitions;
         this.directory = directory;
         this.msSinceLook = msSinceLook;
@@ -65,6 +68,30 @@ public final class CleanerMetrics implements MetricSource {
         sink.gauge(
                 manager("uncleanable-bytes").with("logDirectory", directory),
                 backlogs(failed).mapToLong(Backlog::dirtyBytes).sum());
+        scrub(sink);
+    }
+
+    private void scrub(MetricSink sink) {
+        List<LogScrub.Status> logs = OnLoops.ask(
+                        partitions.loops(),
+                        loop -> loop.hosts().stream()
+                                .map(host -> host.scrub().status())
+                                .toList(),
+                        PATIENCE_MS)
+                .stream()
+                .flatMap(List::stream)
+                .toList();
+        sink.gauge(scrubber("ReadBytes"), scrubbedBytes.getAsLong());
+        sink.gauge(
+                scrubber("RepairedSegments"),
+                logs.stream().mapToInt(LogScrub.Status::repairs).sum());
+        sink.gauge(
+                scrubber("DamagedPartitions"),
+                logs.stream().filter(log -> !log.gaps().isEmpty()).count());
+    }
+
+    private static MetricName scrubber(String name) {
+        return MetricName.of("tidemark.log", "Scrubber", name);
     }
 
     private static List<CompactionStatus> statuses(PartitionLoop loop) {

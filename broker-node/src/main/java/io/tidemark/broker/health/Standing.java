@@ -2,6 +2,7 @@ package io.tidemark.broker.health;
 
 import io.tidemark.broker.compaction.CompactionStatus;
 import io.tidemark.broker.log.TimestampLookup;
+import io.tidemark.broker.partition.LogScrub;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.replica.Explanation;
 import io.tidemark.model.MonoTime;
@@ -22,7 +23,8 @@ record Standing(
         boolean paused,
         boolean lacksRoom,
         TimestampLookup.Found heldBy,
-        CompactionStatus compaction) {
+        CompactionStatus compaction,
+        LogScrub.Status scrub) {
     /** Called on the partition loop only. */
     static Standing of(PartitionHost host, MonoTime now) {
         return new Standing(
@@ -31,7 +33,8 @@ record Standing(
                 host.paused(),
                 host.lacksRoom(),
                 host.log() == null ? null : host.log().heldBy().orElse(null),
-                host.compaction().wanted() ? host.compaction().status() : null);
+                host.compaction().wanted() ? host.compaction().status() : null,
+                host.scrub().status());
     }
 
     /** The state in one word. */

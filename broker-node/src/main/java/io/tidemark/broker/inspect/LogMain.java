@@ -13,12 +13,18 @@ import java.nio.file.NoSuchFileException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Reads the logs of partitions from the data directories of brokers, which may be running. */
+/** Reads the logs of partitions from the data directories of brokers, which may be running, and has them repaired. */
 @Command(
         name = "log",
         mixinStandardHelpOptions = true,
         description = "Reads the logs of partitions from the data directories of brokers.",
-        subcommands = {InspectCommand.class, VerifyCommand.class, CompareCommand.class},
+        subcommands = {
+            InspectCommand.class,
+            VerifyCommand.class,
+            CompareCommand.class,
+            RepairCommand.class,
+            SkipCommand.class
+        },
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {
             "0:done, no damage and no difference found",
@@ -79,6 +85,6 @@ public final class LogMain implements Runnable {
     @Override
     public void run() {
         throw new CommandLine.ParameterException(
-                new CommandLine(this), "expected a command: inspect, verify or compare");
+                new CommandLine(this), "expected a command: inspect, verify, compare, repair or skip");
     }
 }

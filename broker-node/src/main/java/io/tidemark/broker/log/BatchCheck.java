@@ -24,6 +24,8 @@ public final class BatchCheck {
     private final long offset;
     private final EpochHistory epochs;
     private volatile boolean emptyToTheEnd;
+    private boolean wholeSegment;
+    private volatile UnreadableException deviceError;
     /** The damage of the segment; null if the batch is whole. */
     private volatile List<Gap> gaps;
 
@@ -47,12 +49,22 @@ public final class BatchCheck {
         this.offset = offset;
     }
 
+    /** Makes this task read the whole segment, from the device and then from the page cache (G3.3). */
+    public BatchCheck ofWholeSegment() {
+        wholeSegment = true;
+        return this;
+    }
+
     /** Blocking. Throws IOException if the disk fails to read. */
     public void run() throws IOException {
         if (!segment.retain()) {
             return;
         }
         try {
+            if (wholeSegment) {
+                searchDevice();
+                return;
+            }
             IndexEntry from =
                     near != null ? near : stored.of(segment, offset).orElse(new IndexEntry(segment.base(), 0, -1));
             // Only the requested batch is read completely: the ones before it end at or below the offset.
@@ -63,7 +75,7 @@ public final class BatchCheck {
             while (next <= offset || empty && next < endOffset) {
                 BatchHeader header = nextOf(scanner);
                 if (header == null || header.baseOffset() != next || !header.agreesWith(epochs)) {
-                    gaps = GapSearch.of(segment, size, endOffset, epochs);
+                    search(segment.file());
                     return;
                 }
                 next = header.nextOffset();
@@ -73,6 +85,34 @@ public final class BatchCheck {
         } finally {
             segment.release();
         }
+    }
+
+    private void searchDevice() throws IOException {
+        try (Disk.File device = segment.pastCache()) {
+            search(device);
+        } catch (LogChangedException e) {
+            search(segment.file());
+            return;
+        }
+        if (gaps.isEmpty()) {
+            search(segment.file());
+        }
+    }
+
+    private void search(Disk.File file) throws IOException {
+        PatientFile patient = new PatientFile(file);
+        gaps = GapSearch.of(patient, segment.base(), size, endOffset, epochs);
+        deviceError = segment.checkedMs == 0 || !segment.gaps().isEmpty() ? null : patient.failure();
+    }
+
+    /** The error of the device in a segment that was whole until now; null if there was none. */
+    public UnreadableException deviceError() {
+        return deviceError;
+    }
+
+    /** The end offset of the segment. */
+    public long segmentEnd() {
+        return endOffset;
     }
 
     /** Returns null for a batch that the device cannot read, as for any other damage. */

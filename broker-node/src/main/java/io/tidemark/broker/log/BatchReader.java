@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 public final class BatchReader implements AutoCloseable {
     private final SealedSegment sealed;
     private final EpochHistory epochs;
+    private final Disk.File file;
+    private final boolean pastCache;
     private ByteBuffer buffer;
 
     /** The position in the file of the buffer's first byte. */
@@ -20,13 +22,20 @@ public final class BatchReader implements AutoCloseable {
     private int at;
     private long nextOffset;
 
-    BatchReader(SealedSegment sealed, EpochHistory epochs) throws IOException {
+    BatchReader(SealedSegment sealed, EpochHistory epochs, boolean pastCache) throws IOException {
         this.sealed = sealed;
         this.epochs = epochs;
         this.nextOffset = sealed.base();
         this.buffer =
                 ByteBuffer.allocate(Math.min(BatchScanner.BULK, sealed.size())).limit(0);
         sealed.retain();
+        this.pastCache = pastCache;
+        try {
+            this.file = new PatientFile(pastCache ? sealed.segment.pastCache() : sealed.segment.file());
+        } catch (IOException e) {
+            sealed.segment.release();
+            throw e;
+        }
     }
 
     /** Returns the next batch, or null behind the last. Throws DamagedLogException if it is not what it must be. */
@@ -45,8 +54,7 @@ public final class BatchReader implements AutoCloseable {
         }
         // A damaged length must not decide how much memory is allocated.
         if (header.sizeInBytes() > buffer.capacity()
-                && new BatchScanner(sealed.segment.file(), position, sealed.size(), BatchScanner.BULK, true).next()
-                        == null) {
+                && new BatchScanner(file, position, sealed.size(), BatchScanner.BULK, true).next() == null) {
             throw damaged("a wrong length or checksum");
         }
         load(header.sizeInBytes());
@@ -72,11 +80,24 @@ public final class BatchReader implements AutoCloseable {
         return nextOffset;
     }
 
+    /** Continues with the batch that has this offset, at this position of the file. */
+    public void moveTo(long offset, int newPosition) {
+        nextOffset = offset;
+        position = newPosition;
+        bufferStart = newPosition;
+        buffer.limit(0);
+    }
+
+    /** Copies the bytes of a gap as they are, from the position {@code from} on. */
+    public void copyDamage(Gap gap, int from, NewSegment target) throws IOException {
+        target.appendDamage(file, from, gap);
+    }
+
     private void load(int length) throws IOException {
         if (length > buffer.limit() - (position - bufferStart)) {
             buffer = length > buffer.capacity() ? ByteBuffer.allocate(length) : buffer.clear();
             bufferStart = position;
-            sealed.segment.file().read(buffer.limit(Math.min(buffer.capacity(), sealed.size() - position)), position);
+            file.read(buffer.limit(Math.min(buffer.capacity(), sealed.size() - position)), position);
             if (buffer.flip().limit() < length) {
                 throw damaged("too few bytes");
             }
@@ -90,6 +111,12 @@ public final class BatchReader implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        sealed.segment.release();
+        try {
+            if (pastCache) {
+                file.close();
+            }
+        } finally {
+            sealed.segment.release();
+        }
     }
 }

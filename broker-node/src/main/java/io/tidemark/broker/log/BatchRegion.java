@@ -1,10 +1,13 @@
 package io.tidemark.broker.log;
 
+import io.tidemark.model.EpochHistory;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** Position of the whole batches that answer a read: from {@code start} to {@code end}, exclusive, in their segment. */
 record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
+    /** Bytes that stay in the cache of the processor between the read and the checksum. */
+    private static final int VERIFIED_AT_ONCE = 64 << 10;
 
     /**
      * A read in a segment that has {@code size} bytes and ends at offset {@code segmentEnd}: batches from the one that
@@ -64,6 +67,43 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
             header = end < limit ? scanner.next() : null;
         }
         return new BatchRegion(start, end, first.baseOffset(), next);
+    }
+
+    /**
+     * Like {@link #find}, but reads the batches whole. The region ends before the first one whose offset, leader epoch or
+     * checksum is wrong (G3.2). Throws DamagedLogException if that leaves nothing.
+     */
+    static BatchRegion findVerified(Path segment, Disk.File file, IndexEntry from, Query query, EpochHistory epochs)
+            throws IOException {
+        BatchScanner scanner = new BatchScanner(file, from.position(), query.size(), VERIFIED_AT_ONCE, query.offset());
+        long next = from.offset();
+        BatchHeader header = scanner.next();
+        while (follows(header, next, epochs)
+                && (header.nextOffset() <= query.offset() || query.skipEmpty() && isSkipped(header, query))) {
+            next = header.nextOffset();
+            header = scanner.next();
+        }
+        if (next > query.offset()) {
+            return new BatchRegion(0, 0, next, next);
+        }
+        if (!follows(header, next, epochs)) {
+            throw new DamagedLogException(segment, "no whole batch begins at offset " + next);
+        }
+        long base = next;
+        int start = scanner.batchPosition();
+        int end = start;
+        while (follows(header, next, epochs)
+                && header.nextOffset() <= query.bound()
+                && (scanner.position() - start <= query.maxBytes() || end == start && query.atLeastOne())) {
+            end = scanner.position();
+            next = header.nextOffset();
+            header = scanner.next();
+        }
+        return end == start ? null : new BatchRegion(start, end, base, next);
+    }
+
+    private static boolean follows(BatchHeader header, long offset, EpochHistory epochs) {
+        return header != null && header.baseOffset() == offset && header.agreesWith(epochs);
     }
 
     private static boolean isSkipped(BatchHeader header, Query query) {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Knows how far a log is compacted, and takes in the results of a round. Called on the partition loop only, except for
- * methods marked "Blocking" and those that any thread may call.
+ * Knows how far a log is compacted, and takes in the results of rounds, repairs and the scrubber. Called on the
+ * partition loop only, except for methods marked "Blocking" and those that any thread may call.
  */
 public final class CleanedLog {
     final Completeness completeness;
@@ -16,6 +16,8 @@ public final class CleanedLog {
     private final OffsetIndex index;
     private final LogReader reader;
     private volatile long firstDirty;
+    /** The number of repairs, each of which may bring records that a running round has not seen. */
+    int repairs;
 
     CleanedLog(PartitionId id, SegmentList segments, OffsetIndex index, LogReader reader, Completeness completeness) {
         this.id = id;
@@ -79,13 +81,24 @@ public final class CleanedLog {
      * @param beside closes the originals: that frees their blocks, which takes long for a large file
      */
     public void completed(SegmentSwap swap, Executor beside) {
-        segments.replace(swap.replacement.originals, swap.replacement.summary(), beside);
+        segments.replace(swap.replacement.originals, swap.replacement.summary(), swap.replacement.gaps, beside);
     }
 
     /** G1.54: called when all swaps of a round are completed. */
     public void roundEnded(SealedLog began, long end) {
-        if (began.generation == reader.generation()) {
+        if (began.generation == reader.generation() && began.repairs == repairs) {
             firstDirty = end;
         }
+    }
+
+    /** G3.5: called after a repair from {@code offset} on, whose source may have kept records that are superseded. */
+    public void dirtyFrom(long offset) {
+        repairs++;
+        firstDirty = Math.min(firstDirty, offset);
+    }
+
+    /** True if the segment is still in the log, which was not cut since {@code seen} was taken. */
+    public boolean stillHas(SealedLog seen, SealedSegment sealed) {
+        return seen.generation == reader.generation() && segments.holding(sealed.base()) == sealed.segment;
     }
 }

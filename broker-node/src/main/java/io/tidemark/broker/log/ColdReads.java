@@ -1,5 +1,6 @@
 package io.tidemark.broker.log;
 
+import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,8 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Serves reads far from the end of a log. A reader thread finds the batches and loads them into the page cache; the
- * partition loop then takes the finding, once. A finding from before a truncation (an older generation) is never used.
+ * Serves reads far from the end of a log. A reader thread finds the batches and verifies them, which loads them into
+ * the page cache. The partition loop then takes the finding, once. A finding from before a truncation (an older
+ * generation) is never used.
  */
 final class ColdReads {
     /** The most findings to keep: some are never taken, and must not pile up. */
@@ -50,33 +52,40 @@ final class ColdReads {
      * Returns a task that looks up the read on another thread; the task has a copy of all state of the log that it
      * needs. Called on the partition loop only.
      *
-     * @param near a batch boundary at or before the offset; -1 to find one in the stored index
+     * @param near a batch boundary at or before the offset; null to find one in the stored index
      * @param least the search starts here at the earliest, behind damage
      */
-    Runnable lookUp(Segment segment, int generation, BatchRegion.Query query, int near, int least) {
+    Runnable lookUp(
+            Segment segment,
+            int generation,
+            BatchRegion.Query query,
+            IndexEntry near,
+            IndexEntry least,
+            EpochHistory epochs) {
         return () -> {
             if (!segment.retain()) {
                 return;
             }
             try {
-                keep(query.offset(), find(segment, generation, query, near, least));
+                keep(query.offset(), find(segment, generation, query, near, least, epochs));
             } finally {
                 release(segment);
             }
         };
     }
 
-    private Finding find(Segment segment, int generation, BatchRegion.Query query, int near, int least) {
+    private Finding find(
+            Segment segment,
+            int generation,
+            BatchRegion.Query query,
+            IndexEntry near,
+            IndexEntry least,
+            EpochHistory epochs) {
         try {
-            Disk.File file = segment.file();
-            int from = Math.max(least, near >= 0 ? near : startFor(file, segment, query));
-            long loaded = Math.min(query.size(), (long) from + query.maxBytes());
-            // Before the search, which would otherwise wait for the device at each header.
-            file.load(from, loaded - from);
-            BatchRegion region = BatchRegion.find(segment.path(), file, from, null, query);
-            if (region != null && region.end() > loaded) {
-                file.load(loaded, region.end() - loaded);
-            }
+            Disk.File file = new PatientFile(segment.file());
+            IndexEntry known = near != null ? near : startFor(file, segment, query);
+            IndexEntry from = known.position() > least.position() ? known : least;
+            BatchRegion region = BatchRegion.findVerified(segment.path(), file, from, query, epochs);
             return new Finding(generation, segment, query, region, null);
         } catch (IOException e) {
             return new Finding(generation, segment, query, null, e);
@@ -89,16 +98,16 @@ final class ColdReads {
     }
 
     /** Verifies the entry of the stored index: it may have survived a crash that the data did not. */
-    private int startFor(Disk.File file, Segment segment, BatchRegion.Query query) throws IOException {
+    private IndexEntry startFor(Disk.File file, Segment segment, BatchRegion.Query query) throws IOException {
         Optional<IndexEntry> entry = floor(segment, query.offset());
         if (entry.isPresent() && entry.get().position() < query.size()) {
             int position = entry.get().position();
             BatchHeader header = new BatchScanner(file, position, query.size(), BatchScanner.NEAR, false).next();
             if (header != null && header.baseOffset() == entry.get().offset()) {
-                return position;
+                return entry.get();
             }
         }
-        return 0;
+        return new IndexEntry(segment.base(), 0, -1);
     }
 
     private void keep(long offset, Finding finding) {

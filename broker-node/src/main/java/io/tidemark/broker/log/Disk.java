@@ -74,12 +74,6 @@ public interface Disk {
         int read(ByteBuffer target, long position) throws IOException;
 
         /**
-         * Loads these bytes into the page cache, so that sending them does not wait for the device. Stops at the end of
-         * the file.
-         */
-        void load(long position, long length) throws IOException;
-
-        /**
          * Writes all remaining bytes of all sources, in order, at {@code position}; with one gathering write if
          * possible.
          */

@@ -26,6 +26,8 @@ final class GapSearch {
 
     private final long endOffset;
     private final EpochHistory epochs;
+    /** The timestamp of the last whole batch. */
+    private long lastMs = -1;
 
     private GapSearch(Disk.File file, int size, long endOffset, EpochHistory epochs) throws IOException {
         this.file = new PatientFile(file);
@@ -42,15 +44,10 @@ final class GapSearch {
      * @param endOffset the end offset of the segment
      */
     static List<Gap> of(Segment segment, int size, long endOffset) throws IOException {
-        return of(segment, size, endOffset, EpochHistory.EMPTY);
+        return of(segment.file(), segment.base(), size, endOffset, EpochHistory.EMPTY);
     }
 
     /** @param epochs the history of the log; offsets for which it has no epoch are not compared with it */
-    static List<Gap> of(Segment segment, int size, long endOffset, EpochHistory epochs) throws IOException {
-        return of(segment.file(), segment.base(), size, endOffset, epochs);
-    }
-
-    /** The same for a file that was opened in another way. */
     static List<Gap> of(Disk.File file, long base, int size, long endOffset, EpochHistory epochs) throws IOException {
         return new GapSearch(file, size, endOffset, epochs).gaps(base);
     }
@@ -60,10 +57,11 @@ final class GapSearch {
         long next = base;
         int position = 0;
         BatchScanner scanner = new BatchScanner(file, 0, there, BatchScanner.BULK, true);
-        while (position < there) {
+        while (position < there && next < endOffset) {
             BatchHeader header = scanner.next();
             if (header != null && header.baseOffset() == next && isPossible(header)) {
                 next = header.nextOffset();
+                lastMs = header.newestRecordMs();
                 position = scanner.position();
             } else {
                 Gap gap = behind(position, next);
@@ -75,7 +73,7 @@ final class GapSearch {
         }
         if (next < endOffset) {
             // The end of the file is missing.
-            gaps.add(new Gap(new OffsetRange(next, endOffset), there, size));
+            gaps.add(new Gap(new OffsetRange(next, endOffset), there, size, lastMs, -1));
         }
         return gaps;
     }
@@ -92,11 +90,16 @@ final class GapSearch {
             int read = file.read(window, at);
             for (int i = 0; i <= read - BatchHeader.SIZE; i++) {
                 if (window.get(i + MAGIC_AT) == MAGIC && isWhole(window, i, at + i, next)) {
-                    return new Gap(new OffsetRange(next, window.getLong(i)), start, at + i);
+                    return new Gap(
+                            new OffsetRange(next, window.getLong(i)),
+                            start,
+                            at + i,
+                            lastMs,
+                            BatchHeader.maxTimestamp(window, i));
                 }
             }
         }
-        return new Gap(new OffsetRange(next, endOffset), start, size);
+        return new Gap(new OffsetRange(next, endOffset), start, size, lastMs, -1);
     }
 
     private boolean isWhole(ByteBuffer window, int at, int position, long lost) throws IOException {

@@ -1,6 +1,5 @@
 package io.tidemark.broker.log;
 
-import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.util.Optional;
@@ -12,10 +11,12 @@ import java.util.Optional;
 final class LogReader {
     private final SegmentList segments;
     private final ColdReads coldReads;
+    private final StoredEpochs epochs;
     /** Number of truncations. What was found out about the log before a truncation is not valid after it. */
     private int generation;
 
-    LogReader(PartitionId id, SegmentList segments, OffsetIndex index) {
+    LogReader(PartitionId id, SegmentList segments, OffsetIndex index, StoredEpochs epochs) {
+        this.epochs = epochs;
         this.segments = segments;
         this.coldReads = new ColdReads(id, index);
     }
@@ -44,10 +45,12 @@ final class LogReader {
         Segment segment = segments.holding(offset);
         long readable = bound;
         int behindDamage = 0;
+        long soundFrom = segment.base();
         if (!segment.gaps().isEmpty()) {
             for (Gap gap : segment.gaps()) {
                 if (gap.offsets().to() <= offset) {
                     behindDamage = gap.end();
+                    soundFrom = gap.offsets().to();
                 } else if (gap.offsets().from() <= offset) {
                     return new ReadResult.Damaged(gap.offsets());
                 } else {
@@ -57,7 +60,8 @@ final class LogReader {
         }
         BatchRegion.Query query = new BatchRegion.Query(
                 segment.size, segments.endOf(segment, logEnd), offset, readable, maxBytes, atLeastOneBatch, skipEmpty);
-        int near = nearest(segment, offset);
+        IndexEntry entry = entryFor(segment, offset);
+        int near = entry == null ? -1 : entry.position();
         if (near >= 0 && segments.bytesBehind(segment, near) <= hotBytes) {
             near = Math.max(near, behindDamage);
             return slice(segment, BatchRegion.find(segment.path(), segment.file(), near, segment.index, query));
@@ -69,21 +73,26 @@ final class LogReader {
             }
             return slice(segment, finding.get().region());
         }
-        return new ReadResult.Cold(coldReads.lookUp(segment, generation, query, near, behindDamage));
+        return new ReadResult.Cold(coldReads.lookUp(
+                segment,
+                generation,
+                query,
+                entryFor(segment, offset),
+                new IndexEntry(soundFrom, behindDamage, -1),
+                epochs.history()));
     }
 
     /** Returns a task that checks the batch at {@code offset}. */
-    BatchCheck check(long offset, long logEnd, EpochHistory epochs) {
+    BatchCheck check(long offset, long logEnd) {
         Segment segment = segments.holding(offset);
-        int entry = segment.index == null ? -1 : segment.index.floorOffset(offset);
         return new BatchCheck(
                 segment,
                 generation,
                 segment.size,
                 segments.endOf(segment, logEnd),
-                entry < 0 ? null : segment.index.get(entry),
+                entryFor(segment, offset),
                 coldReads::floor,
-                epochs,
+                epochs.history(),
                 offset);
     }
 
@@ -94,10 +103,10 @@ final class LogReader {
         }
     }
 
-    /** The position of a batch at or before the offset; -1 if the memory index has none. */
-    private static int nearest(Segment segment, long offset) {
+    /** A batch at or before the offset; null if the memory index has none. */
+    private static IndexEntry entryFor(Segment segment, long offset) {
         int entry = segment.index == null ? -1 : segment.index.floorOffset(offset);
-        return entry < 0 ? -1 : segment.index.get(entry).position();
+        return entry < 0 ? null : segment.index.get(entry);
     }
 
     private static ReadResult slice(Segment segment, BatchRegion region) throws IOException {

@@ -24,6 +24,8 @@ public final class NewSegment {
     final int generation;
     final List<Segment> originals = new ArrayList<>();
     final MemoryIndex index = new MemoryIndex();
+    /** Damage that a repair has left as it is. */
+    final List<Gap> gaps = new ArrayList<>();
 
     private final Disk disk;
     private final Disk.File file;
@@ -38,9 +40,10 @@ public final class NewSegment {
     private long maxTimestamp = -1;
     private int lastEpoch = -1;
 
-    NewSegment(SegmentList files, long base, int indexSpacing, int generation) throws IOException {
+    /** @param infix distinguishes the files of a round and a repair of the same segment */
+    NewSegment(SegmentList files, String infix, long base, int indexSpacing, int generation) throws IOException {
         this.disk = files.disk();
-        this.path = files.directory().resolve(Segment.fileName(base) + SUFFIX);
+        this.path = files.directory().resolve(Segment.fileName(base) + infix + SUFFIX);
         this.base = base;
         this.end = base;
         this.originalsEnd = base;
@@ -82,6 +85,23 @@ public final class NewSegment {
         }
     }
 
+    /** Copies damaged bytes, which stand for the offsets from the present end up to that of the gap. */
+    void appendDamage(Disk.File source, int from, Gap gap) throws IOException {
+        int start = size;
+        write(buffer.flip());
+        for (int at = from; at < gap.end(); at += BUFFER_BYTES) {
+            size += source.read(buffer.limit(Math.min(BUFFER_BYTES, gap.end() - at)), at);
+            write(buffer.flip());
+        }
+        gaps.add(gap.rest(end, start, size));
+        end = gap.offsets().to();
+    }
+
+    /** The leader epoch of the last batch; -1 before the first. */
+    public int lastEpoch() {
+        return lastEpoch;
+    }
+
     private void write(ByteBuffer... rest) throws IOException {
         file.write(rest, written);
         written = size;
@@ -109,6 +129,7 @@ public final class NewSegment {
 
     /** A segment without records keeps the age of its originals, so that it does not hold back retention. */
     SegmentSummary summary() {
-        return new SegmentSummary(size, end, maxTimestamp, lastEpoch, maxTimestamp < 0 ? originalsMs : -1);
+        return new SegmentSummary(
+                size, end, maxTimestamp, lastEpoch, maxTimestamp < 0 ? originalsMs : -1, gaps.isEmpty() ? -1 : 0);
     }
 }

@@ -86,10 +86,11 @@ public final class PartitionFiles implements AutoCloseable {
         for (Segment segment : segments.all()) {
             boolean last = segment == segments.active();
             List<Gap> gaps = new ArrayList<>();
-            for (Gap gap : GapSearch.of(segment, segment.size, segments.endOf(segment, Long.MAX_VALUE), epochs)) {
+            for (Gap gap : GapSearch.of(
+                    segment.file(), segment.base(), segment.size, segments.endOf(segment, Long.MAX_VALUE), epochs)) {
                 OffsetRange offsets = last && gap.end() == segment.size ? damagedAtEnd(segment, gap) : gap.offsets();
                 if (offsets != null) {
-                    gaps.add(new Gap(offsets, gap.start(), gap.end()));
+                    gaps.add(new Gap(offsets, gap.start(), gap.end(), gap.afterMs(), gap.beforeMs()));
                     damage.add(new Damage(segment.path(), gap.start(), gap.end(), offsets));
                 }
             }

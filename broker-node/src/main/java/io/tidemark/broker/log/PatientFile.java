@@ -15,6 +15,7 @@ final class PatientFile extends ReadOnlyFile {
     private static final byte UNREADABLE = (byte) 0xa5;
 
     private final Disk.File file;
+    private UnreadableException failure;
 
     PatientFile(Disk.File file) {
         this.file = file;
@@ -27,8 +28,14 @@ final class PatientFile extends ReadOnlyFile {
             return file.read(target, position);
         } catch (UnreadableException e) {
             target.position(start);
+            failure = e;
             return readSectors(target, position);
         }
+    }
+
+    /** The last error of the device; null if there was none. */
+    UnreadableException failure() {
+        return failure;
     }
 
     private int readSectors(ByteBuffer target, long position) throws IOException {

@@ -6,8 +6,6 @@ import java.util.Optional;
 
 /** A file that is only read. */
 public abstract class ReadOnlyFile implements Disk.File {
-    @Override
-    public void load(long position, long length) {}
 
     @Override
     public final void write(ByteBuffer[] sources, long position) {

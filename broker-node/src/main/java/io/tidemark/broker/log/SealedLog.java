@@ -27,6 +27,8 @@ public final class SealedLog {
     /** The number of truncations that the log had had. */
     final int generation;
 
+    final int repairs;
+
     private final PartitionId id;
     private final SegmentList files;
     private final OffsetIndex index;
@@ -44,6 +46,7 @@ public final class SealedLog {
         this.files = log.segments();
         this.index = index;
         this.generation = generation;
+        this.repairs = log.cleaned().repairs;
         this.settings = log.settings();
         this.epochs = log.epochs();
         this.firstDirty = firstDirty;
@@ -108,11 +111,25 @@ public final class SealedLog {
 
     /** Throws LogChangedException if the segment was deleted meanwhile. The caller closes the reader. */
     public BatchReader read(SealedSegment segment) throws IOException {
-        return new BatchReader(segment, epochs);
+        return new BatchReader(segment, epochs, false);
+    }
+
+    /** Like {@link #read}, but reads from the device and leaves the page cache as it is. */
+    public BatchReader readPastCache(SealedSegment segment) throws IOException {
+        return new BatchReader(segment, epochs, true);
+    }
+
+    public EpochHistory epochs() {
+        return epochs;
     }
 
     /** Blocking: begins the file that is to replace {@code first}, and perhaps the segments behind it. */
     public NewSegment rewrite(SealedSegment first) throws IOException {
-        return new NewSegment(files, first.base(), settings.index().storedBytes(), generation);
+        return new NewSegment(files, "", first.base(), settings.index().storedBytes(), generation);
+    }
+
+    /** Blocking: begins the file that is to replace a damaged segment. */
+    public NewSegment repair(SealedSegment damaged) throws IOException {
+        return new NewSegment(files, ".repair", damaged.base(), settings.index().storedBytes(), generation);
     }
 }

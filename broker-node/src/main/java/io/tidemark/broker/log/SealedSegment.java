@@ -2,6 +2,7 @@ package io.tidemark.broker.log;
 
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** A segment that is no longer written to, as another thread than the partition loop may read it. */
@@ -40,6 +41,36 @@ public final class SealedSegment {
     /** True if the segment has known damage. */
     public boolean damaged() {
         return !segment.gaps().isEmpty();
+    }
+
+    /** The damage that is known now, in order. */
+    public List<Gap> gaps() {
+        return segment.gaps();
+    }
+
+    /** Makes all further reads of this segment cold ones, which are verified. Called on the partition loop only. */
+    public void cool() {
+        segment.index = null;
+    }
+
+    /** Blocking: see {@link SegmentSummary#checkedMs}. */
+    public long checkedMs() throws IOException {
+        if (segment.checkedMs < 0) {
+            segment.checkedMs = LogScan.storedSummary(log, segment, index)
+                    .map(SegmentSummary::checkedMs)
+                    .orElse(-1L);
+        }
+        return segment.checkedMs;
+    }
+
+    /** Blocking: stores the time of a check. Nothing may add or remove segments meanwhile (G1.50). */
+    public void checkedAt(long nowMs, LogSettings settings) throws IOException {
+        segment.checkedMs = nowMs;
+        // A crash right after a repair loses the summary and the index entries, which this rebuilds.
+        index.putSummary(
+                log,
+                base(),
+                LogScan.summaryOf(log, segment, index, end, settings).checkedAt(nowMs));
     }
 
     /** Blocking: the time from which the age of the segment counts (G2.1), ms; -1 if its records have no timestamps. */

@@ -1,6 +1,7 @@
 package io.tidemark.broker.log;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,6 +38,8 @@ final class Segment {
 
     /** True once the stored index may describe another file with the same base offset. */
     volatile boolean replaced;
+    /** See {@link SegmentSummary#checkedMs}; -1 if only the index knows. */
+    volatile long checkedMs = -1;
 
     /** Known damage, in order. */
     private volatile List<Gap> gaps = List.of();
@@ -59,7 +62,8 @@ final class Segment {
     }
 
     static String fileName(long base) {
-        return String.format("%020d%s", base, SUFFIX);
+        String digits = Long.toString(base);
+        return "0".repeat(20 - digits.length()) + digits + SUFFIX;
     }
 
     /** The base offset in the name of a segment file; -1 if the name is another one. */
@@ -90,6 +94,20 @@ final class Segment {
             file = disk.open(path);
         }
         return file;
+    }
+
+    /** Opens the file once more, to read from the device. Throws LogChangedException if it has left the log. */
+    Disk.File pastCache() throws IOException {
+        try {
+            Disk.File direct = disk.openPastCache(path);
+            if (!replaced) {
+                return direct;
+            }
+            direct.close();
+            throw new LogChangedException(path);
+        } catch (NoSuchFileException e) {
+            throw new LogChangedException(path);
+        }
     }
 
     /** May be called on any thread. */

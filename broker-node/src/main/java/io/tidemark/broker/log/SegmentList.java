@@ -212,10 +212,11 @@ final class SegmentList {
     }
 
     /** Puts the file that a swap has written in the place of its originals; {@code beside} releases them. */
-    void replace(List<Segment> originals, SegmentSummary summary, Executor beside) {
+    void replace(List<Segment> originals, SegmentSummary summary, List<Gap> gaps, Executor beside) {
         Segment segment = new Segment(disk, directory, originals.get(0).base(), summary.size());
         segment.maxTimestamp = summary.maxTimestamp();
         segment.agesFromMs = summary.agesFromMs();
+        segment.gaps(gaps);
         byBase.put(segment.base(), segment);
         originals.stream().skip(1).forEach(original -> byBase.remove(original.base()));
         measure();
@@ -224,7 +225,7 @@ final class SegmentList {
                 try {
                     original.release();
                 } catch (IOException e) {
-                    LOG.warn("cannot close {}, which compaction has replaced: {}", original.path(), e.toString());
+                    LOG.warn("cannot close {}, which was replaced: {}", original.path(), e.toString());
                 }
             }
         });

@@ -6,7 +6,6 @@ import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -75,7 +74,7 @@ public final class SegmentLog {
         this.epochs = epochs;
         this.guard = guard;
         this.settings = settings;
-        this.reader = new LogReader(id, segments, index);
+        this.reader = new LogReader(id, segments, index, epochs);
         this.tail = new LogTail(bounds.end());
         this.truncation = new LogTruncation(id, segments, index);
         this.flushes = new FlushProgress(id, segments, index, bounds.recoveryPoint());
@@ -247,7 +246,7 @@ public final class SegmentLog {
 
     /** Returns a task that checks whether the batch at {@code offset} is whole. Run it on a thread that may block. */
     public BatchCheck check(long offset) {
-        return reader.check(offset, tail.end(), epochs.history());
+        return reader.check(offset, tail.end());
     }
 
     /** Takes back a task that has run; {@link #damaged} then includes what it found. */
@@ -255,14 +254,34 @@ public final class SegmentLog {
         reader.completed(check);
     }
 
+    /** True if the log was cut since the task was taken, so that its file may be gone. */
+    public boolean outdated(BatchCheck check) {
+        return check.generation() != reader.generation();
+    }
+
     /** The offsets that are known to be unreadable. Looks at every segment. */
     public List<OffsetRange> damaged() {
-        List<OffsetRange> damaged = new ArrayList<>();
-        for (Segment segment : segments.all()) {
-            segment.gaps().forEach(gap -> damaged.add(gap.offsets()));
+        return gaps().stream().map(Gap::offsets).toList();
+    }
+
+    /** The damage that is known, as far as it ends above the log start offset. */
+    public List<Gap> gaps() {
+        return segments.all().stream()
+                .flatMap(segment -> segment.gaps().stream())
+                .filter(gap -> gap.offsets().to() > logStart)
+                .toList();
+    }
+
+    /** Blocking: rolls and syncs as far as necessary for all known damage to be in {@link #sealed} segments. */
+    public void sealDamage() throws IOException {
+        if (!segments.active().gaps().isEmpty()) {
+            roll();
         }
-        damaged.removeIf(offsets -> offsets.to() <= logStart);
-        return damaged;
+        if (recoveryPoint() < segments.active().base()) {
+            FlushTask task = flushTask();
+            task.run();
+            completed(task);
+        }
     }
 
     // ---------------------------------------------------------------------------------------------- durability

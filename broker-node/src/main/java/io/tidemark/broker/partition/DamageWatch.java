@@ -1,10 +1,10 @@
 package io.tidemark.broker.partition;
 
 import io.tidemark.broker.log.BatchCheck;
+import io.tidemark.broker.log.Gap;
 import io.tidemark.broker.log.SegmentLog;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.work.WorkOrder;
-import io.tidemark.model.OffsetRange;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +41,8 @@ public final class DamageWatch {
     private final Set<Long> looked = new HashSet<>(0);
 
     private boolean looking;
-    private List<OffsetRange> told = List.of();
+    private List<Gap> told = List.of();
+    private int repairs;
 
     DamageWatch(OpenPartition partition) {
         this.partition = partition;
@@ -62,13 +63,13 @@ public final class DamageWatch {
     }
 
     /** Checks the batch that contains {@code offset}, because a read of it has failed. */
-    void met(long offset) {
+    public void met(long offset) {
         work.run(() -> look(offset));
     }
 
     private void look(long offset) {
         SegmentLog log = partition.log();
-        if (looking || offset >= log.logEndOffset() || offset < log.logStartOffset()) {
+        if (looking || offset >= log.logEndOffset() || offset < 0) {
             return;
         }
         if (looked.size() == MOST_OFFSETS) {
@@ -77,23 +78,56 @@ public final class DamageWatch {
         looked.add(offset);
         looking = true;
         BatchCheck check = log.check(offset);
-        partition.loop().ports().readers().execute(() -> {
-            Throwable problem = WorkOrder.problemOf(check::run);
-            partition.loop().post(() -> {
-                looking = false;
-                work.run(() -> checked(check, problem));
-            });
+        run(check, () -> {
+            looking = false;
+            look(check.continuesAt());
         });
     }
 
-    private void checked(BatchCheck check, Throwable problem) {
-        if (problem != null) {
-            work.fail(problem);
-        } else {
-            partition.log().completed(check);
-            tell();
-            look(check.continuesAt());
+    /** Reads all segments that have offsets from {@code from} up to {@code to}, exclusive, and then runs a task. */
+    void search(long from, long to, Runnable then) {
+        if (from >= Math.min(to, partition.log().logEndOffset())) {
+            then.run();
+            return;
         }
+        BatchCheck check = partition.log().check(from).ofWholeSegment();
+        run(check, () -> search(check.segmentEnd(), to, then));
+    }
+
+    private void run(BatchCheck check, Runnable then) {
+        partition.read(
+                check::run,
+                problem -> work.run(() -> {
+                    if (problem != null && !partition.log().outdated(check)) {
+                        work.fail(problem);
+                    } else if (check.deviceError() != null
+                            && partition
+                                    .loop()
+                                    .ports()
+                                    .readErrors()
+                                    .tooMany(partition.loop().now().ms())) {
+                        work.fail(check.deviceError());
+                    } else {
+                        partition.log().completed(check);
+                        tell();
+                        then.run();
+                    }
+                }));
+    }
+
+    /** The damage that is known. */
+    List<Gap> gaps() {
+        return told;
+    }
+
+    /** The number of segments that were written anew since the log was opened. */
+    int repairs() {
+        return repairs;
+    }
+
+    void repaired() {
+        repairs++;
+        forget();
     }
 
     /**
@@ -101,10 +135,18 @@ public final class DamageWatch {
      * on its way.
      */
     void tell() {
-        List<OffsetRange> damaged = partition.log().damaged();
-        if (!damaged.equals(told)) {
-            told = damaged;
-            work.tell(new ReplicaEvent.RecordsDamaged(damaged));
+        List<Gap> gaps = partition.log().gaps();
+        if (!gaps.equals(told)) {
+            told = gaps;
+            if (gaps.isEmpty()) {
+                OpenPartition.LOG.info("[{}] no damage is left", partition.name());
+            } else {
+                OpenPartition.LOG.warn(
+                        "[{}] cannot be read from this broker's disk: {}. The broker tries a repair; check the disk",
+                        partition.name(),
+                        Gap.words(gaps));
+            }
+            work.tell(new ReplicaEvent.RecordsDamaged(partition.log().damaged()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.model.OffsetRange;
+import io.tidemark.broker.scrub.Copy;
+import io.tidemark.model.PartitionId;
 import java.util.function.Consumer;
 
 /** Fetches from the leaders for the follower partitions of one loop. Called on the partition loop only. */
@@ -16,10 +17,10 @@ public interface Fetchers {
     void askLeaderOffsets(FollowingPartition partition, int leaderEpoch);
 
     /**
-     * Asks another replica for a range of offsets and checks the records that it sends. {@code whole} is called on this
-     * loop, with true if all of them arrived without an error.
+     * Asks another replica for its committed batches from {@code offset} on. The fetch does not count as the position of
+     * this replica. {@code then} is called on this loop, with null if that replica cannot serve the offset now.
      */
-    void readRange(FollowingPartition partition, int replica, OffsetRange range, Consumer<Boolean> whole);
+    void copy(PartitionId partition, int replica, int leaderEpoch, long offset, Consumer<Copy> then);
 
     /** Called when {@code partition} may fetch from another position, or may fetch again. */
     void positionMoved(FollowingPartition partition);

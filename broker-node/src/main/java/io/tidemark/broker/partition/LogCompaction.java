@@ -6,7 +6,6 @@ import io.tidemark.broker.compaction.CompactionStatus;
 import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.log.NewSegment;
 import io.tidemark.broker.log.SealedLog;
-import io.tidemark.broker.log.SegmentSwap;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.work.Work;
 import io.tidemark.broker.work.WorkOrder;
@@ -88,22 +87,14 @@ public final class LogCompaction implements Cleanable {
     public void swap(NewSegment segment, long cleanedTo, Consumer<Boolean> then) {
         Runnable refuse = () -> then.accept(false);
         onLoop(
-                () -> partition
-                        .log()
-                        .cleaned()
-                        .swap(segment, cleanedTo)
-                        .filter(swap -> wanted())
-                        .ifPresentOrElse(swap -> work.swap(swap::run, problem -> swapped(swap, problem, then)), refuse),
+                () -> {
+                    if (wanted()) {
+                        partition.swap(segment, cleanedTo, then);
+                    } else {
+                        refuse.run();
+                    }
+                },
                 refuse);
-    }
-
-    private void swapped(SegmentSwap swap, Throwable problem, Consumer<Boolean> then) {
-        then.accept(problem == null);
-        if (problem == null) {
-            partition.log().cleaned().completed(swap, partition.loop().ports().blocking());
-        } else {
-            work.fail(problem);
-        }
     }
 
     @Override
@@ -122,6 +113,6 @@ public final class LogCompaction implements Cleanable {
     }
 
     private void onLoop(Runnable task, Runnable ifStopped) {
-        partition.loop().post(() -> work.run(task, ifStopped));
+        partition.loop().post(() -> work.betweenSwaps(task, ifStopped));
     }
 }

@@ -1,8 +1,10 @@
 package io.tidemark.broker.partition;
 
 import io.tidemark.broker.log.LogName;
+import io.tidemark.broker.log.NewSegment;
 import io.tidemark.broker.log.OpenedLog;
 import io.tidemark.broker.log.SegmentLog;
+import io.tidemark.broker.log.SegmentSwap;
 import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.replica.Effect;
 import io.tidemark.broker.replica.Effects;
@@ -14,6 +16,8 @@ import io.tidemark.broker.work.WorkOrder;
 import io.tidemark.model.PartitionId;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -120,6 +124,38 @@ final class OpenPartition {
 
     void highWatermark(long mark) {
         highWatermark = mark;
+    }
+
+    /**
+     * Puts a new segment in the place of its originals (G1.52). Called {@link WorkOrder#betweenSwaps}.
+     *
+     * @param then receives false if the log has changed meanwhile, or if the disk has failed
+     */
+    void swap(NewSegment segment, long cleanedTo, Consumer<Boolean> then) {
+        Optional<SegmentSwap> swap = log.cleaned().swap(segment, cleanedTo);
+        if (swap.isEmpty()) {
+            then.accept(false);
+            return;
+        }
+        work.swap(swap.get()::run, problem -> {
+            try {
+                if (problem == null) {
+                    log.cleaned().completed(swap.get(), loop.ports().blocking());
+                } else {
+                    work.fail(problem);
+                }
+            } finally {
+                then.accept(problem == null);
+            }
+        });
+    }
+
+    /** Runs a task on a reader thread. {@code then} receives on the loop what it has thrown, or null. */
+    void read(WorkOrder.Blocking task, Consumer<Throwable> then) {
+        loop.ports().readers().execute(() -> {
+            Throwable problem = WorkOrder.problemOf(task);
+            loop.post(() -> then.accept(problem));
+        });
     }
 
     // ---- effects ----

@@ -57,6 +57,7 @@ public final class PartitionHost {
     private final FollowingPartition following;
     private final LogUpkeep upkeep;
     private final LogCompaction compaction;
+    private final LogScrub scrub;
     private final DamageWatch damage;
     private final PartitionEnd end;
     private final Turn turn;
@@ -76,6 +77,7 @@ public final class PartitionHost {
         this.following = new FollowingPartition(partition, writer);
         this.upkeep = new LogUpkeep(partition, damage);
         this.compaction = new LogCompaction(partition, writer, damage);
+        this.scrub = new LogScrub(partition, writer, damage);
         this.end = new PartitionEnd(partition, writer, writes, coordinator, following);
         this.turn = new Turn(partition, writer, writes, coordinator, following, damage, end);
     }
@@ -207,6 +209,10 @@ public final class PartitionHost {
 
     public LogCompaction compaction() {
         return compaction;
+    }
+
+    public LogScrub scrub() {
+        return scrub;
     }
 
     /** Finds records that the disk has damaged. */

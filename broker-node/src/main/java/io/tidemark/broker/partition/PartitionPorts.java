@@ -3,6 +3,7 @@ package io.tidemark.broker.partition;
 import io.tidemark.broker.controllers.AlterPartitionSender;
 import io.tidemark.broker.controllers.FailedPartitions;
 import io.tidemark.broker.log.LogStore;
+import io.tidemark.broker.scrub.ReadErrors;
 import io.tidemark.broker.traffic.ReplicationQuotas;
 import java.util.concurrent.Executor;
 
@@ -18,9 +19,10 @@ public record PartitionPorts(
         AlterPartitionSender alter,
         LogStore logs,
         FailedPartitions failures,
-        ReplicationQuotas quotas) {
+        ReplicationQuotas quotas,
+        ReadErrors readErrors) {
     public PartitionPorts(
             Executor blocking, Executor readers, AlterPartitionSender alter, LogStore logs, FailedPartitions failures) {
-        this(blocking, readers, alter, logs, failures, new ReplicationQuotas());
+        this(blocking, readers, alter, logs, failures, new ReplicationQuotas(), new ReadErrors());
     }
 }

@@ -9,7 +9,6 @@ import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.traffic.Counted;
 import io.tidemark.broker.traffic.ReplicationQuota;
 import io.tidemark.broker.work.Work;
-import io.tidemark.broker.work.WorkOrder;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 
@@ -134,7 +133,9 @@ final class Read extends Work {
                     read.slice(),
                     read.nextOffset() < allowed.limit(),
                     highWatermark(allowed),
-                    allowed.stableOffset(),
+                    // G3.5: a repair has no use for the stable offset, and learns in its place how far this log is
+                    // compacted.
+                    forRepair() ? partition.log().cleaned().completeFrom() : allowed.stableOffset(),
                     allowed.logStart());
         } else if (result instanceof ReadResult.Cold cold) {
             warm(cold.warm());
@@ -147,10 +148,15 @@ final class Read extends Work {
         }
     }
 
+    private boolean forRepair() {
+        return fetch instanceof Fetch.OfConsumer consumer && consumer.forRepair();
+    }
+
     private ReadResult read(long limit) throws IOException {
         while (true) {
-            ReadResult result =
-                    partition.log().read(offset, limit, maxBytes, atLeastOneBatch, fetch instanceof Fetch.OfConsumer);
+            ReadResult result = partition
+                    .log()
+                    .read(offset, limit, maxBytes, atLeastOneBatch, fetch instanceof Fetch.OfConsumer && !forRepair());
             if (!(result instanceof ReadResult.Skipped skipped)) {
                 return result;
             }
@@ -181,12 +187,9 @@ final class Read extends Work {
 
     /** Loads the records into memory on another thread, and then repeats the read. */
     private void warm(Runnable warm) {
-        partition.loop().ports().readers().execute(() -> {
-            Throwable problem = WorkOrder.problemOf(warm::run);
-            partition.loop().post(() -> {
-                coldProblem = problem;
-                partition.work().add(this);
-            });
+        partition.read(warm::run, problem -> {
+            coldProblem = problem;
+            partition.work().add(this);
         });
     }
 
@@ -195,7 +198,7 @@ final class Read extends Work {
     }
 
     private void damaged(ReadVerdict.Allowed allowed) {
-        sink.refused(ErrorCode.CORRUPT_MESSAGE, allowed.highWatermark(), allowed.logStart());
+        sink.refused(partition.replica().errorAtDamage(offset), allowed.highWatermark(), allowed.logStart());
     }
 
     /** Tells the sink why nothing is read. */

@@ -188,13 +188,17 @@ public final class Turn implements WorkOrder.Owner {
             storeLogStart(store.logStart());
         } else if (effect instanceof Effect.Happened happened) {
             loop.tally().add(Counted.valueOf(happened.what()), 1);
+        } else if (effect instanceof Effect.RepairFrom repair) {
+            new LogRepair(partition, damage, repair.replica(), null).start();
+        } else if (effect instanceof Effect.SkipDamage skip) {
+            new LogRepair(partition, damage, partition.replicaSettings().self(), skip.range()).start();
         } else if (effect instanceof Effect.ReadElsewhereToo read) {
-            loop.fetchers()
-                    .readRange(
-                            following,
-                            read.replica(),
-                            read.range(),
-                            whole -> following.heard(new ReplicaEvent.RangeRead(read.replica(), read.range(), whole)));
+            LogRepair.readElsewhere(
+                    partition,
+                    read.replica(),
+                    read.range().from(),
+                    read.range().to(),
+                    whole -> following.heard(new ReplicaEvent.RangeRead(read.replica(), read.range(), whole)));
         } else if (effect instanceof Effect.AskToBeginAnew ask) {
             loop.awaitsFeed(this);
             loop.ports()
@@ -325,6 +329,9 @@ public final class Turn implements WorkOrder.Owner {
         damage.forget();
         partition.highWatermark(Math.min(partition.highWatermark(), offset));
         SegmentLog log = partition.log();
-        work.pause(cut, () -> new ReplicaEvent.LogTruncated(log.logStartOffset(), log.logEndOffset(), log.epochs()));
+        work.pause(cut, () -> {
+            damage.tell();
+            return new ReplicaEvent.LogTruncated(log.logStartOffset(), log.logEndOffset(), log.epochs());
+        });
     }
 }

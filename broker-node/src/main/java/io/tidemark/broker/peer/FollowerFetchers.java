@@ -3,9 +3,10 @@ package io.tidemark.broker.peer;
 import io.tidemark.broker.loop.LoopFetchers;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.partition.FollowingPartition;
+import io.tidemark.broker.scrub.Copy;
 import io.tidemark.broker.traffic.FetchedFrom;
 import io.tidemark.model.MonoTime;
-import io.tidemark.model.OffsetRange;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
@@ -84,12 +85,13 @@ public final class FollowerFetchers implements LoopFetchers {
     }
 
     @Override
-    public void readRange(FollowingPartition partition, int replica, OffsetRange range, Consumer<Boolean> whole) {
+    public void copy(PartitionId partition, int replica, int leaderEpoch, long offset, Consumer<Copy> then) {
         Endpoint endpoint = endpointOf(replica);
         if (endpoint == null) {
-            loop.post(() -> whole.accept(false));
+            loop.post(() -> then.accept(null));
         } else {
-            new RangeRead(loop, links.apply(endpoint), partition, range, settings.partitionMaxBytes(), whole).ask();
+            new RangeRead(loop, links.apply(endpoint), offset, then)
+                    .ask(partition, leaderEpoch, settings.partitionMaxBytes());
         }
     }
 

@@ -1,10 +1,10 @@
 package io.tidemark.broker.peer;
 
 import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.replica.ReplicaEvent.FetchedBatch;
-import io.tidemark.model.OffsetRange;
+import io.tidemark.broker.scrub.Copy;
 import io.tidemark.model.PartitionId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,41 +18,28 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Checks whether another replica has all records of a range without damage, by fetching them as a consumer does. The
- * records are discarded. Called on the partition loop only.
+ * Fetches batches for a repair from another replica, once, and then closes the connection. The fetch is that of a
+ * consumer with the replica id -2. Called on the partition loop only.
  */
 final class RangeRead implements PeerCallback {
     private static final int SESSIONLESS_EPOCH = -1;
 
     private final PartitionLoop loop;
     private final PeerLink connection;
-    private final PartitionId id;
-    private final boolean compacted;
-    private final OffsetRange range;
-    private final int maxBytes;
-    private final Consumer<Boolean> whole;
-    private long next;
+    private final long offset;
+    private final Consumer<Copy> then;
 
-    /** @param whole receives the outcome once: true if the replica has the whole range */
-    RangeRead(
-            PartitionLoop loop,
-            PeerLink connection,
-            FollowingPartition partition,
-            OffsetRange range,
-            int maxBytes,
-            Consumer<Boolean> whole) {
+    /** @param then receives the outcome once: null if the replica cannot serve the offset now */
+    RangeRead(PartitionLoop loop, PeerLink connection, long offset, Consumer<Copy> then) {
         this.loop = loop;
         this.connection = connection;
-        this.id = partition.id();
-        this.compacted = partition.compacted();
-        this.range = range;
-        this.maxBytes = maxBytes;
-        this.whole = whole;
-        this.next = range.from();
+        this.offset = offset;
+        this.then = then;
     }
 
-    void ask() {
+    void ask(PartitionId id, int leaderEpoch, int maxBytes) {
         FetchRequestData data = new FetchRequestData()
+                .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(FetchRequest.DEBUGGING_CONSUMER_ID))
                 .setMaxBytes(maxBytes)
                 .setIsolationLevel(IsolationLevel.READ_UNCOMMITTED.id())
                 .setSessionEpoch(SESSIONLESS_EPOCH)
@@ -60,7 +47,8 @@ final class RangeRead implements PeerCallback {
                         .setTopicId(new Uuid(id.topicId().high(), id.topicId().low()))
                         .setPartitions(List.of(new FetchRequestData.FetchPartition()
                                 .setPartition(id.partition())
-                                .setFetchOffset(next)
+                                .setCurrentLeaderEpoch(leaderEpoch)
+                                .setFetchOffset(offset)
                                 .setPartitionMaxBytes(maxBytes)))));
         connection.send(new FetchRequest(data, LeaderFetch.FETCH_VERSION), this);
     }
@@ -69,48 +57,41 @@ final class RangeRead implements PeerCallback {
     public void answered(PeerResponse response) {
         loop.refreshTime();
         FetchResponse body = (FetchResponse) response.body();
-        long before = next;
-        if (body.error() == Errors.NONE
+        boolean oneRow = body.error() == Errors.NONE
                 && body.data().responses().size() == 1
-                && body.data().responses().get(0).partitions().size() == 1) {
-            read(body.data().responses().get(0).partitions().get(0));
-        }
-        if (next >= range.to()) {
-            done(true);
-        } else if (next > before) {
-            ask();
-        } else {
-            done(false);
-        }
+                && body.data().responses().get(0).partitions().size() == 1;
+        then.accept(oneRow ? copyOf(body.data().responses().get(0).partitions().get(0)) : null);
+        connection.close();
     }
 
-    /** Advances over the batches that follow each other without a gap; the checksum of each was verified. */
-    private void read(FetchResponseData.PartitionData row) {
-        List<FetchedBatch> batches = new ArrayList<>();
-        if (row.errorCode() == Errors.NONE.code()
-                && row.records() instanceof MemoryRecords records
-                && LeaderFetch.batchesOf(records.buffer(), compacted, batches)) {
-            if (compacted && !batches.isEmpty()) {
-                // An answer to a consumer leaves out the empty batches at its start (G1.23).
-                next = Math.max(next, batches.get(0).baseOffset());
-            }
-            for (FetchedBatch batch : batches) {
-                if (batch.baseOffset() > next) {
-                    return;
-                }
-                next = Math.max(next, batch.lastOffset() + 1);
-            }
+    /** Returns the batches up to the first one that is damaged: the other disk may be wrong at another place. */
+    private Copy copyOf(FetchResponseData.PartitionData row) {
+        if (row.errorCode() == Errors.KAFKA_STORAGE_ERROR.code() || row.errorCode() == Errors.CORRUPT_MESSAGE.code()) {
+            return Copy.NONE;
         }
+        if (row.errorCode() != Errors.NONE.code() || !(row.records() instanceof MemoryRecords records)) {
+            return null;
+        }
+        ByteBuffer bytes = records.buffer().slice();
+        List<FetchedBatch> batches = new ArrayList<>();
+        LeaderFetch.batchesOf(bytes, false, batches);
+        long next = offset;
+        int size = 0;
+        for (FetchedBatch batch : batches) {
+            if (size == 0 ? batch.baseOffset() > next || batch.lastOffset() < next : batch.baseOffset() != next) {
+                break;
+            }
+            next = batch.lastOffset() + 1;
+            size = batch.to();
+        }
+        return size == 0
+                ? Copy.NONE
+                : new Copy(ByteBuffer.allocate(size).put(bytes.limit(size)).flip(), next, row.lastStableOffset());
     }
 
     @Override
     public void failed(Throwable cause) {
         loop.refreshTime();
-        whole.accept(false);
-    }
-
-    private void done(boolean all) {
-        whole.accept(all);
-        connection.close();
+        then.accept(null);
     }
 }

@@ -5,19 +5,23 @@ import io.tidemark.model.metadata.PartitionState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Repairs records that this replica's disk has damaged (R6.40): gives up the log only if another in-sync replica has
- * read the damaged records without an error, and only once this replica no longer counts as in sync.
+ * Repairs records that this replica's disk has damaged. It first copies only the damaged ranges (G3.4). If that fails
+ * although another in-sync replica can read them, it gives up the log, once it no longer counts as in sync (R6.40).
  *
  * <pre>
- *   Whole    --damage is found-----------------------------&gt; Asking    another ISR member reads the damaged ranges
+ *   Whole    --damage is found-----------------------------&gt; Repairing from its own disk, the leader, the other members
+ *   Repairing--no damage is left---------------------------&gt; Whole
+ *   Repairing--all sources failed, time is left------------&gt; Repairing after a pause
+ *   Repairing--all sources failed, no time is left---------&gt; Asking    another ISR member reads the damaged ranges
  *   Asking   --read failed, another member is left---------&gt; Asking    the next member
  *   Asking   --read failed, no other member is left--------&gt; Kept      damaged records are refused, others served
  *   Asking   --all ranges were read------------------------&gt; Leaving   the controllers are asked to release it
  *   Leaving  --refused-------------------------------------&gt; Kept
  *   Leaving  --metadata has it out of ISR and ELR----------&gt; the log is set aside, and a new one follows the leader
- *   Kept     --the ISR changes, or a while has passed------&gt; Asking
+ *   Kept     --the ISR changes, or a while has passed------&gt; Repairing
  * </pre>
  *
  * The controllers release the replica with a new leader epoch. The replica does not fetch from its request on until its
@@ -28,9 +32,14 @@ final class DamagedRecords {
     /** Pause between two attempts to find an undamaged copy, milliseconds. */
     static final long AGAIN_MS = 60_000;
 
+    /** G3.7: time for which a leader tries to repair itself, milliseconds. */
+    static final long LEADER_PATIENCE_MS = 10_000;
+
+    private static final long PAUSE_MS = 1_000;
     private static final int NOBODY = -1;
 
     private final int self;
+    private final long followerPatienceMs;
     private List<OffsetRange> ranges = List.of();
     private Explanation.Repair stage = Explanation.Repair.NONE;
     /** The replica that is being asked, or has the records that are damaged here. */
@@ -44,8 +53,24 @@ final class DamagedRecords {
     /** Index of the metadata entry that releases this replica, {@link Long#MAX_VALUE} before the answer. */
     private long leftAt = Long.MAX_VALUE;
 
-    DamagedRecords(int self) {
+    /** True from an effect that repairs until its end. */
+    private boolean underWay;
+
+    private long foundMs;
+    /** The ranges that were left when the last attempt was given up. */
+    private List<OffsetRange> lost = List.of();
+    /** The offsets that an operator has given up; null for none. */
+    private OffsetRange skip;
+
+    /** @param followerPatienceMs time for which a follower tries to repair itself (G3.8) */
+    DamagedRecords(int self, long followerPatienceMs) {
         this.self = self;
+        this.followerPatienceMs = followerPatienceMs;
+    }
+
+    /** True if the repair of this offset has failed. */
+    boolean lost(long offset) {
+        return lost.stream().anyMatch(range -> range.from() <= offset && offset < range.to());
     }
 
     /** The damage; null if none is known. */
@@ -66,14 +91,74 @@ final class DamagedRecords {
         if (damaged.equals(ranges)) {
             return;
         }
+        boolean more = damaged.stream()
+                .anyMatch(range ->
+                        ranges.stream().noneMatch(known -> known.from() <= range.from() && range.to() <= known.to()));
+        if (more) {
+            foundMs = nowMs;
+        }
+        if (damaged.isEmpty()) {
+            lost = List.of();
+            skip = null;
+        }
         ranges = damaged;
         if (leaving()) {
             // If this replica has to stay, all of them are read elsewhere the next time.
             return;
         }
-        stage = Explanation.Repair.NONE;
-        if (!ranges.isEmpty()) {
-            effects.sayAlways("%s cannot be read from this broker's disk", ranges);
+        if (more || !underWay) {
+            begin(state, nowMs, effects);
+        }
+    }
+
+    /** See {@link ReplicaEvent.RepairOrdered}. */
+    void ordered(OffsetRange givenUp, PartitionState state, long nowMs, Effects effects) {
+        if (!ranges.isEmpty() && !leaving()) {
+            skip = givenUp;
+            begin(state, nowMs, effects);
+        }
+    }
+
+    void repairEnded(PartitionState state, long nowMs, Effects effects) {
+        underWay = false;
+        repairNext(state, nowMs, effects);
+    }
+
+    private void begin(PartitionState state, long nowMs, Effects effects) {
+        tried.clear();
+        if (!underWay) {
+            repairNext(state, nowMs, effects);
+        }
+    }
+
+    /** G3.6: tries this replica's own disk, then the leader, the other members of the ISR, and the other replicas. */
+    private void repairNext(PartitionState state, long nowMs, Effects effects) {
+        againAtMs = Long.MAX_VALUE;
+        if (ranges.isEmpty() || state == null) {
+            stage = Explanation.Repair.NONE;
+            return;
+        }
+        stage = Explanation.Repair.REPAIRING;
+        isr = state.isr();
+        other = Stream.of(List.of(self, state.leader()), isr, state.replicas())
+                .flatMap(List::stream)
+                .filter(replica -> replica >= 0 && !tried.contains(replica))
+                .findFirst()
+                .orElse(NOBODY);
+        if (other != NOBODY) {
+            tried.add(other);
+            underWay = true;
+            effects.add(new Effect.RepairFrom(other));
+        } else if (skip != null) {
+            underWay = true;
+            effects.add(new Effect.SkipDamage(skip));
+            skip = null;
+            // Another replica may have the offsets behind the skipped ones.
+            tried.clear();
+        } else if (state.replicas().size() > 1
+                && nowMs - foundMs < (state.leader() == self ? LEADER_PATIENCE_MS : followerPatienceMs)) {
+            againAtMs = nowMs + PAUSE_MS;
+        } else {
             tried.clear();
             askNext(state, nowMs, effects);
         }
@@ -81,7 +166,7 @@ final class DamagedRecords {
 
     /** Called when metadata was applied up to {@code appliedIndex}, or when a deadline has passed. */
     void advance(PartitionState state, long appliedIndex, long nowMs, Effects effects) {
-        if (ranges.isEmpty() || state == null) {
+        if (ranges.isEmpty() && !leaving() || state == null) {
             return;
         }
         if (leaving()) {
@@ -89,16 +174,13 @@ final class DamagedRecords {
                 left(state, nowMs, effects);
             }
         } else if (stage != Explanation.Repair.ASKING
+                && !underWay
                 && (nowMs >= againAtMs || !state.isr().equals(isr))) {
-            tried.clear();
-            askNext(state, nowMs, effects);
+            begin(state, nowMs, effects);
         }
     }
 
     private void askNext(PartitionState state, long nowMs, Effects effects) {
-        if (state == null) {
-            return;
-        }
         isr = state.isr();
         reading = 0;
         other = isr.stream()
@@ -114,10 +196,11 @@ final class DamagedRecords {
     }
 
     private void keep(String why, long nowMs, Effects effects) {
-        if (stage != Explanation.Repair.KEPT) {
+        if (!lost.equals(ranges)) {
             effects.sayAlways("%s damaged here and cannot be repaired now: %s", ranges, why);
         }
         stage = Explanation.Repair.KEPT;
+        lost = ranges;
         againAtMs = nowMs + AGAIN_MS;
     }
 
@@ -163,6 +246,6 @@ final class DamagedRecords {
 
     /** When {@link #advance} must be called next; {@link Long#MAX_VALUE} if never. */
     long nextDeadlineMs() {
-        return stage == Explanation.Repair.KEPT ? againAtMs : Long.MAX_VALUE;
+        return ranges.isEmpty() ? Long.MAX_VALUE : againAtMs;
     }
 }

@@ -91,6 +91,15 @@ public sealed interface Effect {
     /** Ask the leader for the start and end of its log (R6.35). */
     record AskLeaderOffsets(int leaderEpoch) implements Effect {}
 
+    /**
+     * Replace the damaged ranges by the batches of a replica, which may be this one (G3.3, G3.4). Report the damage that
+     * is left, and then {@link ReplicaEvent.RepairEnded}.
+     */
+    record RepairFrom(int replica) implements Effect {}
+
+    /** Like {@link RepairFrom}, but cover the damaged offsets of this range with empty batches (G3.9). */
+    record SkipDamage(OffsetRange range) implements Effect {}
+
     /** Ask another replica to read a range that is damaged here, and report {@link ReplicaEvent.RangeRead}. */
     record ReadElsewhereToo(int replica, OffsetRange range) implements Effect {}
 

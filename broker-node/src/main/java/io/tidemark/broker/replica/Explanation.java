@@ -38,6 +38,8 @@ public record Explanation(
     public enum Repair {
         /** Nothing happens yet: this replica has no metadata. */
         NONE,
+        /** The damaged ranges are being copied from another replica, or will be after a pause. */
+        REPAIRING,
         /** Another in-sync replica is asked to read them. */
         ASKING,
         /** The damaged log stays: no other replica has read the records, or this replica is still needed. */

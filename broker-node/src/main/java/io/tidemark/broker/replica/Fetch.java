@@ -33,10 +33,27 @@ public sealed interface Fetch {
      * @param committed true if the consumer reads with read_committed
      * @param rack of the consumer, if it may be sent to a nearer replica (R4.40); otherwise ""
      * @param anyReplica true if the consumer may read from a follower (R4.3)
+     * @param forRepair true if another replica reads: it needs the empty batches, too (G3.4)
      */
     record OfConsumer(
-            int leaderEpoch, long offset, int lastFetchedEpoch, boolean committed, String rack, boolean anyReplica)
+            int leaderEpoch,
+            long offset,
+            int lastFetchedEpoch,
+            boolean committed,
+            String rack,
+            boolean anyReplica,
+            boolean forRepair)
             implements Fetch {
+        public OfConsumer(
+                int leaderEpoch,
+                long offset,
+                int lastFetchedEpoch,
+                boolean committed,
+                String rack,
+                boolean anyReplica) {
+            this(leaderEpoch, offset, lastFetchedEpoch, committed, rack, anyReplica, false);
+        }
+
         /** Creates a fetch by a consumer that reads from leaders only. */
         public OfConsumer(int leaderEpoch, long offset, int lastFetchedEpoch, boolean committed) {
             this(leaderEpoch, offset, lastFetchedEpoch, committed, "", false);

@@ -47,7 +47,7 @@ public final class Replica {
             EpochHistory epochs) {
         this.id = id;
         this.settings = settings;
-        this.damage = new DamagedRecords(settings.self());
+        this.damage = new DamagedRecords(settings.self(), settings.lagTimeMaxMs());
         this.log = new LogView(logStart, logEnd, highWatermark, epochs);
     }
 
@@ -146,6 +146,10 @@ public final class Replica {
             }
         } else if (event instanceof ReplicaEvent.RecordsDamaged found) {
             damage.found(found.ranges(), state, now, effects);
+        } else if (event instanceof ReplicaEvent.RepairEnded) {
+            damage.repairEnded(state, now, effects);
+        } else if (event instanceof ReplicaEvent.RepairOrdered order) {
+            damage.ordered(order.skip(), state, now, effects);
         } else if (event instanceof ReplicaEvent.RangeRead read) {
             damage.read(read.replica(), read.range(), read.whole(), state, now, effects);
         } else if (event instanceof ReplicaEvent.LeaveAnswered answer) {
@@ -402,6 +406,21 @@ public final class Replica {
     /** The damaged records of this replica's log; null if none are known. */
     public Explanation.Damage damage() {
         return damage.explain();
+    }
+
+    /** The error for a reader of a damaged offset: a retriable one, until the repair has failed (G3.7, G3.9). */
+    public ErrorCode errorAtDamage(long offset) {
+        return damage.lost(offset) ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.KAFKA_STORAGE_ERROR;
+    }
+
+    /**
+     * G3.5: true if this log stays complete with batches of a log that was compacted up to this offset. A source outside
+     * the ISR may have removed records for newer ones that an unclean election has lost.
+     */
+    public boolean mayRepairWith(int source, long cleanedTo) {
+        return cleanedTo == 0
+                || cleanedTo <= log.highWatermark()
+                        && (source == settings.self() || state.isr().contains(source));
     }
 
     /** B11. Changes nothing. */

@@ -125,6 +125,12 @@ public sealed interface ReplicaEvent {
     /** All ranges of the log that are known to be damaged (R6.40). */
     record RecordsDamaged(List<OffsetRange> ranges) implements ReplicaEvent {}
 
+    /** The repair that an effect has started is over, with or without success. */
+    record RepairEnded() implements ReplicaEvent {}
+
+    /** An operator wants another attempt now, and gives up {@code skip} if no replica has it; null gives up nothing. */
+    record RepairOrdered(OffsetRange skip) implements ReplicaEvent {}
+
     /**
      * Another replica was asked to read a range that is damaged here; {@code whole} is true if it read all of it
      * without an error.

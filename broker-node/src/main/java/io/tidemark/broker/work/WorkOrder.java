@@ -74,6 +74,8 @@ public final class WorkOrder {
     private boolean stopped;
     private boolean flushing;
     private boolean swapping;
+    /** Queues again the work that has waited for the swap in progress; null if none waits. */
+    private Runnable afterSwap;
     /** Starts the blocking work that waits for the flush in progress; null if none waits. */
     private Runnable afterFlush;
 
@@ -308,8 +310,32 @@ public final class WorkOrder {
         swapping = true;
         beside(swap, problem -> {
             swapping = false;
+            Runnable waited = afterSwap;
+            afterSwap = null;
             endedBeside(problem, then);
+            if (waited != null) {
+                waited.run();
+            }
         });
+    }
+
+    /** Like {@link #run(Runnable, Runnable)}, but not during a swap: so the task may start one. */
+    public void betweenSwaps(Runnable task, Runnable ifStopped) {
+        run(
+                () -> {
+                    if (!swapping) {
+                        task.run();
+                        return;
+                    }
+                    Runnable earlier = afterSwap;
+                    afterSwap = () -> {
+                        if (earlier != null) {
+                            earlier.run();
+                        }
+                        betweenSwaps(task, ifStopped);
+                    };
+                },
+                ifStopped);
     }
 
     private void endedBeside(Throwable problem, Consumer<Throwable> then) {

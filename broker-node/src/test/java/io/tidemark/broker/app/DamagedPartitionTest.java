@@ -2,8 +2,11 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.inspect.LogMain;
 import io.tidemark.model.metadata.PartitionState;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -11,8 +14,10 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -21,6 +26,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -47,9 +53,10 @@ class DamagedPartitionTest {
 
     /** Only clients verify the checksums of fetched records. They retry instead of reporting a wrong checksum. */
     @Test
-    void undamagedReplicaLeadsAndTheDamagedLogIsReplaced(@TempDir Path root) throws Exception {
+    void undamagedReplicaLeadsAndTheLogIsReplacedIfItsRepairFails(@TempDir Path root) throws Exception {
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
             int leader = filled(cluster, 3);
+            Files.createDirectories(Path.of(segment(cluster, leader) + ".repair.cleaned"));
             damage(cluster, leader, 0);
 
             Awaitility.await("an application that is restarted whenever it fails")
@@ -93,6 +100,121 @@ class DamagedPartitionTest {
         }
     }
 
+    /** G3.1, G3.7: no client reads, and each replica needs another one. */
+    @Test
+    void scrubberRepairsAllReplicasWithoutAChangeOfRoles(@TempDir Path root) throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(
+                root,
+                1,
+                3,
+                9_000,
+                Map.of(
+                        "log.scrub.interval.ms",
+                        "1000",
+                        "log.roll.ms",
+                        "2000",
+                        "log.retention.check.interval.ms",
+                        "200"))) {
+            filled(cluster, 3);
+            PartitionState before = cluster.partition(TOPIC, 0);
+            Map<Integer, byte[]> written = new HashMap<>();
+            for (int broker : before.replicas()) {
+                Awaitility.await("a roll")
+                        .atMost(BrokerCluster.PATIENCE)
+                        .until(() -> page(cluster, broker, "/why?topic=orders&partition=0")
+                                .contains("closed segments checked since"));
+                written.put(broker, Files.readAllBytes(segment(cluster, broker)));
+            }
+            for (int broker : before.replicas()) {
+                flip(segment(cluster, broker), value(broker - 1), 0);
+            }
+            for (int broker : before.replicas()) {
+                Awaitility.await()
+                        .atMost(BrokerCluster.PATIENCE)
+                        .untilAsserted(() -> assertThat(page(cluster, broker, "/metrics"))
+                                .contains("tidemark_log_scrubber_repairedsegments 1"));
+                assertThat(segment(cluster, broker)).hasBinaryContent(written.get(broker));
+            }
+            assertThat(cluster.partition(TOPIC, 0)).isEqualTo(before);
+        }
+    }
+
+    /** G3.9. */
+    @Test
+    void operatorSkipsOnlyRecordsThatNoReplicaHas(@TempDir Path root) throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, 9_000, Map.of("replica.lag.time.max.ms", "5000"))) {
+            filled(cluster, 2);
+            damage(cluster, 1, 0);
+            damage(cluster, 2, 0);
+            flip(segment(cluster, 2), value(1), 0);
+            assertThat(tool(cluster, 1, "repair orders 0"))
+                    .contains(
+                            "broker 2: cannot read offset 5 (75 bytes, after a record of ",
+                            "skip orders 0 5 5 --reason");
+            assertThat(tool(cluster, 1, "skip orders 0 5 6 --reason x"))
+                    .contains("nothing was skipped: broker 1 can read offset 6");
+            assertThat(tool(cluster, 1, "skip orders 7 5 5 --reason x")).contains("topic orders has no partition 7");
+            assertThat(tool(cluster, 2, "skip orders 0 5 5")).contains("--reason");
+            assertThat(tool(cluster, 0, "skip orders 0 5 5 --reason x")).contains("consumers continue at offset 6");
+
+            assertThat(segment(cluster, 1)).hasSameBinaryContentAs(segment(cluster, 2));
+            List<Long> offsets = new ArrayList<>();
+            try (KafkaConsumer<String, String> consumer = consumer(cluster, 0)) {
+                Awaitility.await()
+                        .pollInSameThread()
+                        .atMost(BrokerCluster.PATIENCE)
+                        .until(() -> {
+                            consumer.poll(Duration.ofMillis(200)).forEach(record -> offsets.add(record.offset()));
+                            return offsets.contains(9L);
+                        });
+            }
+            assertThat(offsets).containsExactly(0L, 1L, 2L, 3L, 4L, 6L, 7L, 8L, 9L);
+        }
+    }
+
+    /** G3.7: the new leader meets the damage while it loads the groups. */
+    @Test
+    void coordinatorWaitsForTheRepairOfItsLog(@TempDir Path root) throws Exception {
+        String offsets = "__consumer_offsets";
+        try (BrokerCluster cluster = new BrokerCluster(
+                        root,
+                        1,
+                        3,
+                        9_000,
+                        Map.of("offsets.topic.num.partitions", "1", "offsets.topic.replication.factor", "3"));
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+            filled(cluster, 3);
+            admin.alterConsumerGroupOffsets("readers", Map.of(PARTITION, new OffsetAndMetadata(7, "noted")))
+                    .all()
+                    .get();
+            PartitionState state = cluster.awaitIsr(offsets, 0, 3);
+            int next = state.replicas().get(1);
+            Path file = cluster.directory(next).resolve(offsets + "-0/00000000000000000000.log");
+            flip(file, "noted", 0);
+
+            cluster.stop(state.leader());
+
+            assertThat(admin.listConsumerGroupOffsets("readers")
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .get(PARTITION)
+                            .metadata())
+                    .isEqualTo("noted");
+            assertThat(cluster.partition(offsets, 0).leader()).isEqualTo(next);
+        }
+    }
+
+    private static String tool(BrokerCluster cluster, int status, String command) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        String where = " --timeout 60 --bootstrap " + cluster.bootstrap() + " --brokers 1@127.0.0.1:"
+                + cluster.healthPort(1) + ",2@127.0.0.1:" + cluster.healthPort(2);
+        assertThat(LogMain.run(out, out, (command + where).split(" ")))
+                .as("%s", bytes)
+                .isEqualTo(status);
+        return bytes.toString(StandardCharsets.UTF_8);
+    }
+
     private static void servesAllElse(BrokerCluster cluster, int leader) throws Exception {
         Awaitility.await("a refusal")
                 .atMost(BrokerCluster.PATIENCE)
@@ -132,10 +254,13 @@ class DamagedPartitionTest {
 
     /** Changes a byte in the batch of record {@link #DAMAGED}, {@code before} bytes ahead of its value. */
     private static void damage(BrokerCluster cluster, int broker, int before) throws IOException {
-        byte[] bytes = Files.readAllBytes(segment(cluster, broker));
-        int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(value(DAMAGED)) - before;
-        bytes[at] ^= 1;
-        Files.write(segment(cluster, broker), bytes);
+        flip(segment(cluster, broker), value(DAMAGED), before);
+    }
+
+    private static void flip(Path file, String text, int before) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf(text) - before] ^= 1;
+        Files.write(file, bytes, StandardOpenOption.WRITE);
     }
 
     private static List<Path> setAside(BrokerCluster cluster, int broker) throws IOException {
@@ -182,7 +307,11 @@ class DamagedPartitionTest {
     }
 
     private static String problems(BrokerCluster cluster, int broker) throws Exception {
-        URI page = URI.create("http://127.0.0.1:" + cluster.healthPort(broker) + "/problems");
+        return page(cluster, broker, "/problems");
+    }
+
+    private static String page(BrokerCluster cluster, int broker, String path) throws Exception {
+        URI page = URI.create("http://127.0.0.1:" + cluster.healthPort(broker) + path);
         return HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
                 .body();

@@ -25,6 +25,11 @@ final class CountingDisk implements Disk {
     }
 
     @Override
+    public File openPastCache(Path path) throws IOException {
+        return counting(real.openPastCache(path));
+    }
+
+    @Override
     public File create(Path path) throws IOException {
         return counting(real.create(path));
     }
@@ -36,12 +41,6 @@ final class CountingDisk implements Disk {
                 int count = file.read(target, position);
                 bytesRead += count;
                 return count;
-            }
-
-            @Override
-            public void load(long position, long length) throws IOException {
-                bytesRead += length;
-                file.load(position, length);
             }
 
             @Override

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -52,8 +53,8 @@ public final class SimDisk implements Disk {
 
     private final Random random;
     private Faults faults = (operation, path, bytes) -> {};
-    private final Map<Path, Node> live = new TreeMap<>();
-    private final Map<Path, Node> durable = new TreeMap<>();
+    private final NavigableMap<Path, Node> live = new TreeMap<>();
+    private final NavigableMap<Path, Node> durable = new TreeMap<>();
     private final Set<Path> directories = new TreeSet<>();
     /** Directories whose own name was not synced. */
     private final Set<Path> newDirectories = new TreeSet<>();
@@ -78,6 +79,8 @@ public final class SimDisk implements Disk {
         int unreadableFrom;
 
         int unreadableTo;
+        /** The position at which reads see a flipped bit; -1 for none. */
+        int rotten = -1;
 
         void checkReadable(Path path, int from, int to) throws IOException {
             if (from < unreadableTo && to > unreadableFrom) {
@@ -99,6 +102,7 @@ public final class SimDisk implements Disk {
             // If the file grows again, the bytes behind the cut read as zero.
             Arrays.fill(content, Math.min(length, size), size, (byte) 0);
             size = Math.min(length, size);
+            rotten = rotten < size ? rotten : -1;
             untouched = Math.min(untouched, size);
         }
 
@@ -169,6 +173,20 @@ public final class SimDisk implements Disk {
         if (position < node.untouched) {
             node.synced[position] ^= 1;
         }
+    }
+
+    /** Like {@link #flip}, but {@link #view} keeps showing the written bytes. -1 undoes it. */
+    public void rot(Path path, int position) {
+        live.get(path).rotten = position;
+    }
+
+    /** Returns an object that changes when another file takes this name; null if there is no such file. */
+    public Object identity(Path path) {
+        return live.get(path);
+    }
+
+    public boolean isRotten(Path path) {
+        return live.containsKey(path) && live.get(path).rotten >= 0;
     }
 
     /** Makes every read of these bytes fail, as with a bad sector. The end is exclusive. */
@@ -283,8 +301,8 @@ public final class SimDisk implements Disk {
             throw new NoSuchFileException(directory.toString());
         }
         List<String> names = new ArrayList<>();
-        for (Path path : live.keySet()) {
-            if (directory.equals(path.getParent())) {
+        for (Path path : near(live, directory).keySet()) {
+            if (isIn(directory, path)) {
                 names.add(path.getFileName().toString());
             }
         }
@@ -345,8 +363,8 @@ public final class SimDisk implements Disk {
         if (exists(to)) {
             throw new FileAlreadyExistsException(to.toString());
         }
-        for (Map<Path, Node> names : List.of(live, durable)) {
-            for (Path path : List.copyOf(names.keySet())) {
+        for (NavigableMap<Path, Node> names : List.of(live, durable)) {
+            for (Path path : List.copyOf(near(names, from).keySet())) {
                 if (path.startsWith(from)) {
                     names.put(to.resolve(from.relativize(path)), names.remove(path));
                 }
@@ -366,7 +384,7 @@ public final class SimDisk implements Disk {
     }
 
     private void remove(Path path) {
-        live.keySet().removeIf(name -> name.startsWith(path));
+        near(live, path).keySet().removeIf(name -> name.startsWith(path));
         if (directories.contains(path)) {
             if (newDirectories.remove(path)) {
                 durable.keySet().removeIf(name -> name.startsWith(path));
@@ -383,6 +401,15 @@ public final class SimDisk implements Disk {
         keepNames(directory);
     }
 
+    /** Returns a view with this path, everything below it, and few others: "0" follows the separator. */
+    private static Map<Path, Node> near(NavigableMap<Path, Node> names, Path path) {
+        return path.getParent() == null ? names : names.subMap(path, Path.of(path + "0"));
+    }
+
+    private static boolean isIn(Path directory, Path path) {
+        return path.getNameCount() == directory.getNameCount() + 1 && path.startsWith(directory);
+    }
+
     private void keepNames(Path directory) {
         newDirectories.removeIf(created -> directory.equals(created.getParent()));
         for (Path gone : List.copyOf(goneDirectories)) {
@@ -391,9 +418,9 @@ public final class SimDisk implements Disk {
                 durable.keySet().removeIf(name -> name.startsWith(gone));
             }
         }
-        durable.keySet().removeIf(path -> directory.equals(path.getParent()) && !live.containsKey(path));
-        live.forEach((path, node) -> {
-            if (directory.equals(path.getParent())) {
+        near(durable, directory).keySet().removeIf(path -> isIn(directory, path));
+        near(live, directory).forEach((path, node) -> {
+            if (isIn(directory, path)) {
                 durable.put(path, node);
             }
         });
@@ -414,11 +441,11 @@ public final class SimDisk implements Disk {
             int count = Math.min(target.remaining(), node.size - from);
             node.checkReadable(path, from, from + count);
             target.put(node.content, from, count);
+            if (from <= node.rotten && node.rotten < from + count) {
+                target.put(target.position() - count + node.rotten - from, (byte) (node.content[node.rotten] ^ 1));
+            }
             return count;
         }
-
-        @Override
-        public void load(long position, long length) {}
 
         @Override
         public void write(ByteBuffer[] sources, long position) throws IOException {

@@ -1,8 +1,9 @@
 package io.tidemark.broker.partition;
 
 import io.tidemark.broker.loop.LoopFetchers;
+import io.tidemark.broker.scrub.Copy;
 import io.tidemark.model.MonoTime;
-import io.tidemark.model.OffsetRange;
+import io.tidemark.model.PartitionId;
 import java.util.function.Consumer;
 
 /** For a loop whose partitions follow no leader. */
@@ -17,8 +18,8 @@ public final class NoFetchers implements LoopFetchers {
     public void askLeaderOffsets(FollowingPartition partition, int leaderEpoch) {}
 
     @Override
-    public void readRange(FollowingPartition partition, int replica, OffsetRange range, Consumer<Boolean> whole) {
-        whole.accept(false);
+    public void copy(PartitionId partition, int replica, int leaderEpoch, long offset, Consumer<Copy> then) {
+        then.accept(null);
     }
 
     @Override

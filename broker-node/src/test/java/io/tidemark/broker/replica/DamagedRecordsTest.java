@@ -10,6 +10,8 @@ import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * R6.40: a replica gives up its damaged log only if another one has read the damaged records, and only when it no
@@ -21,7 +23,7 @@ class DamagedRecordsTest {
     private static final OffsetRange RANGE = new OffsetRange(5, 8);
     private static final OffsetRange OTHER_RANGE = new OffsetRange(20, 21);
 
-    private final DamagedRecords damage = new DamagedRecords(SELF);
+    private final DamagedRecords damage = new DamagedRecords(SELF, 30_000);
     private PartitionState state = state(1, 1, 2, 3);
     private long now;
 
@@ -37,7 +39,26 @@ class DamagedRecordsTest {
                 .toList();
     }
 
+    /** Lets every repair by range fail, and returns the effects after the last one. */
+    private List<Effect> failing(List<Effect> effects) {
+        if (effects.isEmpty() || !(effects.get(0) instanceof Effect.RepairFrom)) {
+            return effects;
+        }
+        now += DamagedRecords.LEADER_PATIENCE_MS;
+        return failing(ended());
+    }
+
+    private List<Effect> ended() {
+        Effects effects = new Effects();
+        damage.repairEnded(state, now, effects);
+        return of(effects);
+    }
+
     private List<Effect> found(OffsetRange... ranges) {
+        return failing(told(ranges));
+    }
+
+    private List<Effect> told(OffsetRange... ranges) {
         Effects effects = new Effects();
         damage.found(List.of(ranges), state, now, effects);
         return of(effects);
@@ -58,7 +79,7 @@ class DamagedRecordsTest {
     private List<Effect> advance(long appliedIndex) {
         Effects effects = new Effects();
         damage.advance(state, appliedIndex, now, effects);
-        return of(effects);
+        return failing(of(effects));
     }
 
     private Repair repair() {
@@ -156,5 +177,64 @@ class DamagedRecordsTest {
         assertThat(found(RANGE)).isEmpty();
         state = known;
         assertThat(advance(1)).containsExactly(new Effect.ReadElsewhereToo(2, RANGE));
+    }
+
+    /** G3.3, G3.6. */
+    @Test
+    void rangesComeFromTheOwnDiskThenTheLeaderThenTheOthers() {
+        state = state(3, 1, 2, 3);
+        assertThat(told(RANGE, OTHER_RANGE)).containsExactly(new Effect.RepairFrom(SELF));
+        assertThat(ended()).containsExactly(new Effect.RepairFrom(3));
+        assertThat(told(OTHER_RANGE)).isEmpty();
+        assertThat(ended()).containsExactly(new Effect.RepairFrom(2));
+        assertThat(told()).isEmpty();
+        assertThat(ended()).isEmpty();
+        assertThat(damage.explain()).isNull();
+        assertThat(damage.nextDeadlineMs()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    /** G3.7, G3.8. */
+    @ParameterizedTest
+    @CsvSource({"1, 9999, REPAIRING", "1, 10000, ASKING", "2, 29999, REPAIRING", "2, 30000, ASKING"})
+    void replicaKeepsItsRoleForALimitedTime(int leader, long elapsedMs, Repair expected) {
+        state = state(leader, 1, 2);
+        told(RANGE);
+        ended();
+        ended();
+        now = elapsedMs;
+        ended();
+        assertThat(repair()).isEqualTo(expected);
+        assertThat(damage.lost(RANGE.from())).isFalse();
+    }
+
+    @Test
+    void damageFoundDuringARepairWaitsForItsEndAndTriesAllSources() {
+        told(RANGE);
+        ended();
+        assertThat(told(RANGE, OTHER_RANGE)).isEmpty();
+        assertThat(ended()).containsExactly(new Effect.RepairFrom(SELF));
+    }
+
+    /** G3.9. */
+    @Test
+    void recordsAreSkippedOnlyByOrderAndAfterAllSourcesHaveFailed() {
+        state = state(1, 1, 2);
+        found(RANGE);
+        assertThat(read(2, RANGE, false)).isEmpty();
+        assertThat(damage.lost(RANGE.from())).isTrue();
+        assertThat(damage.lost(RANGE.to())).isFalse();
+        damage.ordered(RANGE, state, now, new Effects());
+        assertThat(ended()).containsExactly(new Effect.RepairFrom(2));
+        assertThat(ended()).as("outside the ISR").containsExactly(new Effect.RepairFrom(3));
+        assertThat(ended()).containsExactly(new Effect.SkipDamage(RANGE));
+    }
+
+    @Test
+    void replicaThatHasLeftBeginsAnewAlthoughRetentionHasDeletedTheDamage() {
+        found(RANGE);
+        read(2, RANGE, true);
+        found();
+        state = state(2, 2, 3);
+        assertThat(answered(70, 70)).containsExactly(new Effect.BeginAnew());
     }
 }

@@ -73,6 +73,9 @@ final class Convergence {
             if (replica.state().partitionEpoch() != state.partitionEpoch()) {
                 return "broker " + id + " is at " + replica.state();
             }
+            if (sim.decays() && Decay.isLeft(sim.machine(id), host(id, state))) {
+                return "broker " + id + " has damage: " + replica.damage();
+            }
             if (replica.logStart() < leader.logStart()) {
                 // A later log start is allowed: a crash may undo a deletion on one of the replicas (R3.27).
                 return "broker " + id + " starts at " + replica.logStart() + ", the leader at " + leader.logStart();

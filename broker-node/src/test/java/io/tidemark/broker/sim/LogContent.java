@@ -21,6 +21,7 @@ final class LogContent {
 
     private final TreeMap<Long, PartitionHistory.Batch> batches = new TreeMap<>();
     private Path segment;
+    private Object identity;
     private int position;
     private long end;
 
@@ -42,8 +43,7 @@ final class LogContent {
     /** Continues reading up to {@code target}; returns the new batches. */
     List<PartitionHistory.Batch> readTo(long target) {
         List<PartitionHistory.Batch> news = new ArrayList<>();
-        if (compaction != null) {
-            // The file may have been replaced since the last call.
+        if (segment != null && identity != identity()) { // The file was replaced since the last call.
             segment = null;
         }
         while (end < target) {
@@ -80,7 +80,12 @@ final class LogContent {
             }
             position += header.sizeInBytes();
         }
+        identity = segment == null ? null : identity();
         return news;
+    }
+
+    private Object identity() {
+        return machine.disk().identity(Machine.ROOT.resolve(segment));
     }
 
     static PartitionHistory.Batch batch(BatchHeader header, int checksum) {
@@ -97,6 +102,10 @@ final class LogContent {
 
     private Path segmentOf(long offset) {
         Path directory = Path.of(name.toString());
+        Path exact = directory.resolve(String.format("%020d%s", offset, SUFFIX));
+        if (machine.file(exact) != null) {
+            return exact;
+        }
         long best = -1;
         for (String file : machine.names(directory)) {
             if (file.endsWith(SUFFIX)) {

@@ -39,6 +39,17 @@ class ManySeedsTest {
     }
 
     @Test
+    void flippedBitsAreRepairedAndNeverServed() {
+        int repaired = 0;
+        for (long seed = Simulation.DECAY_FROM; seed < Simulation.DECAY_FROM + SEEDS_A_BLOCK; seed++) {
+            Simulation simulation = new Simulation(seed);
+            assertThat(simulation.run(0).breach()).as("seed %d", seed).isNull();
+            repaired += simulation.flips - 10 * simulation.flippedBack;
+        }
+        assertThat(repaired).as("nine of ten flips are repaired, at least").isPositive();
+    }
+
+    @Test
     void compactedTopicsKeepTheLastRecordOfEachKey() {
         long removed = 0;
         for (long seed = Simulation.COMPACTED_FROM; seed < Simulation.COMPACTED_FROM + SEEDS_A_BLOCK; seed++) {

@@ -25,6 +25,7 @@ import io.tidemark.broker.peer.FollowerFetchers;
 import io.tidemark.broker.replica.LeaderLease;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.replica.ReplicaSettings;
+import io.tidemark.broker.scrub.Scrubber;
 import io.tidemark.config.CompressionLevels;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
@@ -365,6 +366,15 @@ public final class Process {
                     chance.between(200, 3_000),
                     () -> loops().forEach(loop -> loop.post(() -> List.copyOf(loop.hosts())
                             .forEach(host -> host.compaction().offerTo(cleaner, SegmentLog.NO_CLOCK)))));
+        }
+        if (sim.decays()) {
+            Decay decay =
+                    new Decay(sim, machine(), chance, new Scrubber(new SimCleanerHost(sim, this, chance), () -> false));
+            every(Decay.STEP_MS, () -> {
+                decay.scrubber().plan(Decay.INTERVAL_MS, Decay.STEP_MS);
+                loops().forEach(loop ->
+                        loop.post(() -> List.copyOf(loop.hosts()).forEach(decay::visit)));
+            });
         }
     }
 

@@ -58,18 +58,18 @@ record Profile(
 
     private static final Set<Fault> DAMAGE = EnumSet.of(Fault.OLDER_COPY, Fault.CUT_LOG);
 
-    static Profile of(Chance chance, boolean compacts) {
+    static Profile of(Chance chance, boolean smallSegments) {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (Fault fault : EnumSet.complementOf(EnumSet.copyOf(DAMAGE))) {
             if (chance.oneIn(2)) {
                 faults.add(fault);
             }
         }
-        int segment = chance.between(2, 16) << (compacts ? 7 : 10);
+        int segment = chance.between(2, 16) << (smallSegments ? 7 : 10);
         // Keep this order: another one would change the run of every seed.
         int flush = chance.between(2, 24) << 10;
         int hot = chance.oneIn(3) ? 4096 : 1 << 20;
-        int retention = chance.oneIn(4) ? chance.between(8, 64) << (compacts ? 8 : 10) : -1;
+        int retention = chance.oneIn(4) ? chance.between(8, 64) << (smallSegments ? 8 : 10) : -1;
         boolean synced = chance.oneIn(4);
         LogSettings log = new LogSettings(
                 new LogSettings.Segments(segment, 86_400_000L),

@@ -60,8 +60,15 @@ final class Simulation {
             long digest,
             List<String> last) {}
 
-    /** From this seed on, all topics are compacted. */
+    /** From this seed on, all topics are compacted; from {@link #DECAY_FROM} on, those of odd seeds. */
     static final long COMPACTED_FROM = 1_000_000_000;
+
+    /** From this seed on, bits flip in cold segments. */
+    static final long DECAY_FROM = 2_000_000_000;
+
+    int flips;
+    /** The number of flips that no other replica could repair. */
+    int flippedBack;
 
     /** The number of records that compaction has removed from the logs at the end of the run. */
     long compactedAway;
@@ -105,7 +112,7 @@ final class Simulation {
         this.seed = seed;
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
-        this.profile = change.apply(Profile.of(chance.fork(), compacts()));
+        this.profile = change.apply(Profile.of(chance.fork(), compacts() || decays()));
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
         this.controllers = new Controllers(queue, trace, chance.fork(), checks);
@@ -132,7 +139,15 @@ final class Simulation {
     }
 
     boolean compacts() {
-        return seed >= COMPACTED_FROM;
+        return decays() ? seed % 2 == 1 : seed >= COMPACTED_FROM;
+    }
+
+    boolean decays() {
+        return seed >= DECAY_FROM;
+    }
+
+    boolean faultsGoOn() {
+        return queue.now() < HEAL_AT;
     }
 
     Profile profile() {

@@ -8,8 +8,10 @@ import io.tidemark.model.metadata.MetadataRecord.BrokerFenced;
 import io.tidemark.model.metadata.MetadataRecord.BrokerRegistered;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.LevelFinalized;
+import io.tidemark.model.metadata.RepairOrder;
 import io.tidemark.model.metadata.Requester;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -45,7 +47,8 @@ final class CauseWords {
             case "Bootstrap" -> "the history of the cluster begins";
             case "ElectLeaders" -> client(cause) + " asked for an election";
             case "AlterReassignments" -> client(cause) + " asked for other replicas";
-            case "AlterConfigs" -> client(cause) + " changed the configuration: " + settings(entry);
+            case "AlterConfigs" ->
+                client(cause) + " " + repairOrder(entry).orElse("changed the configuration: " + settings(entry));
             case "FinalizeLevel" -> client(cause) + " raised " + levels(entry);
             case "UnregisterBroker" -> brokers(unregistered(entry)) + " unregistered by " + client(cause);
             default -> other(cause);
@@ -115,6 +118,24 @@ final class CauseWords {
             }
         }
         return who + " requested a change";
+    }
+
+    /** Returns the id of the partition if the record gives or ends a {@link RepairOrder}, or else "". */
+    static String repaired(MetadataRecord record) {
+        return record instanceof ConfigSet set && set.key().startsWith(RepairOrder.PREFIX)
+                ? set.key().substring(RepairOrder.PREFIX.length())
+                : "";
+    }
+
+    private static Optional<String> repairOrder(MetadataEntry entry) {
+        if (entry.records().size() == 1
+                && entry.records().get(0) instanceof ConfigSet set
+                && !repaired(set).isEmpty()) {
+            return set.value() == null
+                    ? Optional.of("ended the repair of " + repaired(set))
+                    : RepairOrder.parse(set.value()).map(order -> order.words(repaired(set)));
+        }
+        return Optional.empty();
     }
 
     private static String settings(MetadataEntry entry) {

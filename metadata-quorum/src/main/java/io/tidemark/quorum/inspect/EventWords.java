@@ -140,14 +140,16 @@ final class EventWords {
         return own ? CauseWords.of(step.entry(), step.raw().index(), id) + "; " : "";
     }
 
-    /** True if the entry created, extended, deleted or configured the topic. */
+    /** True if the entry created, extended, deleted, configured or repaired the topic. */
     private boolean namesTopic() {
+        TopicState state = step.after().topic(topic);
         return step.entry().records().stream()
                 .anyMatch(record -> record instanceof MetadataRecord.ConfigSet set
                                 && set.resource().type() == ConfigResource.Type.TOPIC
                                 && names.isNamed(set.resource().name(), topic)
                         || record instanceof MetadataRecord.PartitionCreated created
                                 && concerns(created.state().id().topicId())
-                        || record instanceof MetadataRecord.TopicDeleted deleted && concerns(deleted.topicId()));
+                        || record instanceof MetadataRecord.TopicDeleted deleted && concerns(deleted.topicId())
+                        || state != null && CauseWords.repaired(record).startsWith(state.id() + "-"));
     }
 }

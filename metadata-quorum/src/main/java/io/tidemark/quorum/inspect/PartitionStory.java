@@ -178,7 +178,8 @@ final class PartitionStory implements Story {
         }
         for (MetadataRecord record : step.entry().records()) {
             int broker = EntryFilter.brokerOf(record);
-            if (broker >= 0 && state.replicas().contains(broker)) {
+            if (broker >= 0 && state.replicas().contains(broker)
+                    || CauseWords.repaired(record).equals(state.id().toString())) {
                 return names.inWords(CauseWords.of(step.entry(), step.raw().index(), state.id()));
             }
         }

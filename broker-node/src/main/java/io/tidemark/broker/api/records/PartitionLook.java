@@ -100,7 +100,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
                 want.lastFetchedEpoch(),
                 request.isolationLevel() == IsolationLevel.READ_COMMITTED,
                 fetch.rack(),
-                request.version() >= FetchCall.FROM_FOLLOWERS_VERSION);
+                request.version() >= FetchCall.FROM_FOLLOWERS_VERSION,
+                request.replicaId() == FetchRequest.DEBUGGING_CONSUMER_ID);
     }
 
     @Override

@@ -1,0 +1,166 @@
+package io.tidemark.broker.partition;
+
+import io.tidemark.broker.log.DamagedLogException;
+import io.tidemark.broker.log.LogChangedException;
+import io.tidemark.broker.log.NewSegment;
+import io.tidemark.broker.log.SealedLog;
+import io.tidemark.broker.log.SealedSegment;
+import io.tidemark.broker.log.SegmentLog;
+import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.scrub.Copy;
+import io.tidemark.broker.scrub.SegmentRepair;
+import io.tidemark.broker.work.Work;
+import io.tidemark.broker.work.WorkOrder;
+import io.tidemark.model.OffsetRange;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.function.Consumer;
+
+/**
+ * Carries out one attempt to repair a log, segment after segment: fetches on the loop, writes on a reader thread, and
+ * swaps. The partition goes on meanwhile. Called on the partition loop only.
+ */
+final class LogRepair {
+    private final OpenPartition partition;
+    private final DamageWatch damage;
+    private final WorkOrder work;
+    private final int source;
+    /** Null unless records are given up. */
+    private final OffsetRange skip;
+
+    private SealedLog sealed;
+    private Iterator<SealedSegment> segments;
+    private SealedSegment segment;
+    private SegmentRepair repair;
+    private NewSegment finished;
+
+    LogRepair(OpenPartition partition, DamageWatch damage, int source, OffsetRange skip) {
+        this.partition = partition;
+        this.damage = damage;
+        this.work = partition.work();
+        this.source = source;
+        this.skip = skip;
+    }
+
+    /** Checks whether another replica can read all offsets from {@code from} up to {@code to}, exclusive (R6.40). */
+    static void readElsewhere(OpenPartition partition, int replica, long from, long to, Consumer<Boolean> whole) {
+        fetch(partition, replica, from, copy -> {
+            if (copy == null || copy.end() <= from) {
+                whole.accept(false);
+            } else if (copy.end() >= to) {
+                whole.accept(true);
+            } else {
+                readElsewhere(partition, replica, copy.end(), to, whole);
+            }
+        });
+    }
+
+    private static void fetch(OpenPartition partition, int replica, long offset, Consumer<Copy> then) {
+        partition
+                .loop()
+                .fetchers()
+                .copy(partition.id(), replica, partition.replica().state().leaderEpoch(), offset, then);
+    }
+
+    void start() {
+        work.add(new Work() {
+            @Override
+            public boolean afterWrite() {
+                return true;
+            }
+
+            @Override
+            public ReplicaEvent run() {
+                work.pause(partition.log()::sealDamage, () -> {
+                    sealed = partition.log().sealed(Long.MAX_VALUE);
+                    segments = sealed.segments().stream()
+                            .filter(SealedSegment::damaged)
+                            .iterator();
+                    nextSegment();
+                    return null;
+                });
+                return null;
+            }
+        });
+    }
+
+    private void nextSegment() {
+        damage.tell();
+        if (!segments.hasNext()) {
+            work.tell(new ReplicaEvent.RepairEnded());
+            return;
+        }
+        SegmentLog log = partition.log();
+        segment = segments.next();
+        repair = new SegmentRepair(
+                sealed, segment, log.logStartOffset(), log.cleaned().completeFrom() > 0);
+        if (segment.size() > partition.loop().ports().logs().room().spareBytes()) {
+            failed(new IOException("the disk has no room for a second copy of the segment"));
+        } else {
+            step();
+        }
+    }
+
+    private void step() {
+        if (repair.wanted() < 0) {
+            beside(() -> finished = repair.finish(), () -> work.betweenSwaps(this::swap, this::close));
+        } else if (skip != null) {
+            beside(() -> repair.skip(skip), this::step);
+        } else if (source == partition.replicaSettings().self()) {
+            beside(repair::readAgain, this::step);
+        } else {
+            fetch(partition, source, repair.wanted(), copy -> beside(() -> repair.take(copy), this::step));
+        }
+    }
+
+    private void swap() {
+        if (finished == null || !partition.replica().mayRepairWith(source, repair.cleanedTo())) {
+            close();
+            return;
+        }
+        partition.swap(finished, repair.cleanedTo(), swapped -> {
+            if (swapped) {
+                partition.log().cleaned().dirtyFrom(segment.base());
+                damage.repaired();
+                OpenPartition.LOG.warn(
+                        "[{}] the damaged segment at offset {} was written anew {}",
+                        partition.name(),
+                        segment.base(),
+                        skip == null
+                                ? "with records from broker " + source
+                                : "without " + skip + ", which an operator has given up");
+            }
+            close();
+        });
+    }
+
+    private void beside(WorkOrder.Blocking task, Runnable then) {
+        partition.read(task, problem -> work.run(problem == null ? then : () -> failed(problem), this::close));
+    }
+
+    private void failed(Throwable problem) {
+        if (problem instanceof DamagedLogException) {
+            damage.met(repair.readsAt());
+        } else if (!(problem instanceof LogChangedException)) {
+            warn(problem);
+        }
+        close();
+    }
+
+    private void close() {
+        partition.read(repair::close, problem -> {
+            if (problem != null) {
+                warn(problem);
+            }
+            work.run(this::nextSegment);
+        });
+    }
+
+    private void warn(Throwable problem) {
+        OpenPartition.LOG.warn(
+                "[{}] the repair of the segment at offset {} failed and is repeated: {}",
+                partition.name(),
+                segment.base(),
+                problem.toString());
+    }
+}
