@@ -2,10 +2,10 @@
 # Runs the micro-benchmarks of the hot parts (JMH): log append beside a bare write, validation, the leader's rules.
 #
 # usage: scripts/dev/jmh.sh [--quick] [JMH OPTIONS AND PATTERNS]
-#        scripts/dev/jmh.sh --compaction
+#        scripts/dev/jmh.sh --storage
 #
 #   --quick   runs one short iteration of each, to check that they work; the figures mean little
-#   --compaction  compacts the same logs with Kafka's cleaner and with Tidemark's, in turns
+#   --storage compacts, rolls and opens the same logs with Kafka's classes and with Tidemark's, in turns, and scrubs one
 #
 # Examples: scripts/dev/jmh.sh LogAppend
 #           scripts/dev/jmh.sh -prof gc Replica
@@ -19,7 +19,7 @@ main=(org.openjdk.jmh.Main -foe true)
 case ${1:-} in
   -h | --help) usage; exit 0 ;;
   --quick) shift; options=(-wi 1 -w 500ms -i 1 -r 500ms -f 1) ;;
-  --compaction) shift; main=(io.tidemark.broker.log.CompactionBench) ;;
+  --storage) shift; main=(io.tidemark.broker.log.StorageBench) ;;
   --*) die "unknown option $1 (--help explains)" ;;
 esac
 

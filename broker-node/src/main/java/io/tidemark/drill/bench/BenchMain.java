@@ -125,6 +125,7 @@ public final class BenchMain implements Callable<Integer> {
                 figures.add(Figure.COLD_START, outcome.firstAck());
             }
             case "restart" -> restart();
+            case "storage" -> new StorageWork(bootstrap, servers, data, seconds).run(bytes(measuredGb), figures);
             case "bare" -> bare();
             case "self-check" -> selfCheck();
             default -> throw new DrillException("unknown work");

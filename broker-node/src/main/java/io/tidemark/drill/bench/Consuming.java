@@ -35,6 +35,10 @@ final class Consuming {
     record Outcome(double megabytesPerSecond, double cpuSecondsPerGb) {}
 
     Outcome run(String topic, int partitions) {
+        return run(topic, partitions, true);
+    }
+
+    Outcome run(String topic, int partitions, boolean warmUp) {
         List<TopicPartition> all = IntStream.range(0, partitions)
                 .mapToObj(partition -> new TopicPartition(topic, partition))
                 .toList();
@@ -47,7 +51,9 @@ final class Consuming {
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer())) {
             consumer.assign(all);
-            read(consumer, all);
+            if (warmUp) {
+                read(consumer, all);
+            }
             double cpuBefore = servers.brokerCpuSeconds();
             long start = System.nanoTime();
             long bytes = read(consumer, all);

@@ -33,6 +33,11 @@ enum Figure {
     COLD_START("  first acked write", "ms", Mark.atMost(0.5)),
     RESTART_SMALL("restart after kill -9, 100 partitions, a quarter of --gb", "ms", Mark.atMost(0.5)),
     RESTART_LARGE("  all of --gb", "ms", Mark.atMost(0.5)),
+    COLD_READ("one consumer, from the device", "MB/s", Mark.atLeast(1.0)),
+    COLD_READ_CPU("  CPU of the brokers", "s/GB", Mark.NONE),
+    QUIET_P99("1,000 records/s beside no other work: p99", "ms", Mark.NONE),
+    COLD_READ_P99("  beside that consumer", "times", Mark.ownAtMost(1.2)),
+    COMPACTION_P99("  beside compaction", "times", Mark.ownAtMost(1.2)),
     BARE_GROWING("bare sockets and files, growing", "s/GB", Mark.NONE),
     BARE_OVERWRITE("  overwritten", "s/GB", Mark.NONE);
 

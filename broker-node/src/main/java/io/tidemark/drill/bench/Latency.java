@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -28,6 +29,11 @@ final class Latency {
 
     /** Returns the latencies in ms, sorted. */
     double[] run(String topic, int warmUpSeconds, int seconds) {
+        return run(topic, warmUpSeconds, seconds, () -> true);
+    }
+
+    /** Ends earlier if {@code goOn}, which must not block, returns false. */
+    double[] run(String topic, int warmUpSeconds, int seconds, BooleanSupplier goOn) {
         Map<String, Object> settings = Map.of(
                 ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
                 bootstrap,
@@ -39,8 +45,8 @@ final class Latency {
                 0);
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-            send(producer, topic, warmUpSeconds * 1000);
-            return send(producer, topic, seconds * 1000);
+            send(producer, topic, warmUpSeconds * 1000, goOn);
+            return send(producer, topic, seconds * 1000, goOn);
         }
     }
 
@@ -49,12 +55,14 @@ final class Latency {
         return sorted[Math.min(sorted.length - 1, (int) Math.ceil(sorted.length * percent / 100) - 1)];
     }
 
-    private static double[] send(KafkaProducer<byte[], byte[]> producer, String topic, int records) {
+    private static double[] send(
+            KafkaProducer<byte[], byte[]> producer, String topic, int records, BooleanSupplier goOn) {
         double[] latencies = new double[records];
         byte[] value = new byte[RECORD_SIZE];
         AtomicReference<Exception> failure = new AtomicReference<>();
         long start = System.nanoTime();
-        for (int i = 0; i < records; i++) {
+        int i = 0;
+        for (; i < records && goOn.getAsBoolean(); i++) {
             int number = i;
             long due = start + i * INTERVAL_NANOS;
             awaitTime(due);
@@ -70,8 +78,7 @@ final class Latency {
         if (failure.get() != null) {
             throw new DrillException("a record was not acked: " + failure.get(), failure.get());
         }
-        Arrays.sort(latencies);
-        return latencies;
+        return Arrays.stream(latencies, 0, i).sorted().toArray();
     }
 
     private static void awaitTime(long due) {

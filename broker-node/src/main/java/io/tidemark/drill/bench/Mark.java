@@ -14,7 +14,8 @@ record Mark(Kind kind, double limit) {
         NONE,
         ZERO,
         RATIO_AT_LEAST,
-        RATIO_AT_MOST
+        RATIO_AT_MOST,
+        OWN_AT_MOST
     }
 
     static Mark atLeast(double ratio) {
@@ -25,11 +26,17 @@ record Mark(Kind kind, double limit) {
         return new Mark(Kind.RATIO_AT_MOST, ratio);
     }
 
+    /** A limit for Tidemark's value, whatever Kafka's is. */
+    static Mark ownAtMost(double value) {
+        return new Mark(Kind.OWN_AT_MOST, value);
+    }
+
     /** True if the target is reached. NaN, which stands for a value that was not measured, reaches no target. */
     boolean isReached(double tidemark, double kafka) {
         return switch (kind) {
             case NONE -> true;
             case ZERO -> tidemark == 0;
+            case OWN_AT_MOST -> tidemark <= limit;
             case RATIO_AT_LEAST -> tidemark / kafka >= limit;
             case RATIO_AT_MOST -> tidemark / kafka <= limit;
         };
@@ -40,6 +47,7 @@ record Mark(Kind kind, double limit) {
         return switch (kind) {
             case NONE -> "";
             case ZERO -> "0";
+            case OWN_AT_MOST -> String.format(Locale.ROOT, "own <= %.1f", limit);
             case RATIO_AT_LEAST -> String.format(Locale.ROOT, ">= %.2f", limit);
             case RATIO_AT_MOST -> String.format(Locale.ROOT, "<= %.2f", limit);
         };

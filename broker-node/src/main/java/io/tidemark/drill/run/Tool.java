@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs a command and returns its output. */
-final class Tool {
+public final class Tool {
     private static final int LIMIT_S = 180;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -22,7 +22,7 @@ final class Tool {
     record Ended(int status, String out, String err) {}
 
     /** Returns the standard output; throws DrillException with the command's messages if it fails. */
-    static String output(List<String> words) {
+    public static String output(List<String> words) {
         Ended ended = run(words);
         if (ended.status != 0) {
             throw new DrillException(String.join(" ", words) + " failed: " + (ended.err + ended.out).strip());
