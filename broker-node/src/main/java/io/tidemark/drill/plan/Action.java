@@ -18,6 +18,7 @@ public enum Action {
     WIPE("wipe", Nodes.NEEDED, "gives a stopped node an empty disk"),
     DELETE_FILE("delete-file", Nodes.NEEDED, "of a node that is stopped", "file"),
     CORRUPT_FILE("corrupt-file", Nodes.NEEDED, "of a node that is stopped: its first bytes are overwritten", "file"),
+    ROT("rot", Nodes.NEEDED, "flips bits in old segments, then reads the records as a consumer", "partition"),
     FILL_DISK("fill-disk", Nodes.NEEDED, "fills the node's disk; cluster.disks must give the node a small one"),
     FREE_DISK("free-disk", Nodes.NEEDED, "deletes what filled the disk"),
     UNPLUG(
@@ -109,9 +110,9 @@ public enum Action {
         };
     }
 
-    /** True if the action can explain a change of leader or ISR. A clock jump must not cause any. */
+    /** True if the action can explain a change of leader or ISR. A clock jump or a flipped bit must not cause any. */
     public boolean accounts() {
-        return this != JUMP_CLOCK;
+        return this != JUMP_CLOCK && this != ROT;
     }
 
     /** True if the action deletes or damages data that a node has stored. */

@@ -96,7 +96,7 @@ final class StepReader {
 
     private static void checkAwait(YamlNode item, Map<String, String> arguments) {
         String until = arguments.get("until");
-        boolean ofOne = !until.equals("full-isr") && !until.equals("acks");
+        boolean ofOne = !Set.of("full-isr", "acks", "repaired").contains(until);
         if (ofOne && !arguments.containsKey("partition")) {
             throw item.wrong("await " + until + " needs partition");
         }
@@ -249,7 +249,7 @@ final class StepReader {
                 return oneOf(value, "preferred", "unclean");
             }
             case "until" -> {
-                return oneOf(value, "full-isr", "no-leader", "new-leader", "isr-size", "acks", "moved");
+                return oneOf(value, "full-isr", "no-leader", "new-leader", "isr-size", "acks", "moved", "repaired");
             }
             default -> throw value.wrong("unknown argument " + name);
         }

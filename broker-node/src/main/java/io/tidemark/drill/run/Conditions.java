@@ -25,6 +25,7 @@ final class Conditions {
     private final String bootstrap;
     private final Admins admins;
     private final Load load;
+    private final Rot rot;
     private final List<TopicPartition> partitions;
     private final Map<TopicPartition, Integer> leadersBefore = new HashMap<>();
     private final Map<TopicPartition, Set<Integer>> targets = new HashMap<>();
@@ -33,6 +34,7 @@ final class Conditions {
         this.bootstrap = bootstrap;
         this.admins = admins;
         this.load = load;
+        this.rot = new Rot(bootstrap);
         this.partitions = List.copyOf(partitions);
     }
 
@@ -51,6 +53,11 @@ final class Conditions {
         if (step.harms() || step.action() == Action.ELECT) {
             rememberLeaders();
         }
+    }
+
+    /** The flipped bits that await repaired waits for. */
+    Rot rot() {
+        return rot;
     }
 
     /** Remembers the current leaders: await new-leader waits for another one. */
@@ -73,6 +80,7 @@ final class Conditions {
                 step.arguments().containsKey("partition") ? FaultInjector.partition(step.argument("partition")) : null;
         return switch (step.argument("until")) {
             case "full-isr" -> this::isFull;
+            case "repaired" -> rot::isRepaired;
             case "acks" -> acks();
             case "no-leader" -> () -> looks(partition, view -> view.leader() < 0);
             case "new-leader" -> newLeader(partition);

@@ -142,7 +142,7 @@ final class FaultInjector {
 
     private void check(Step step, Set<Integer> nodes) {
         Action action = step.action();
-        boolean onDisk = action.destroys() || action == Action.FILL_DISK;
+        boolean onDisk = action.destroys() || action == Action.FILL_DISK || action == Action.ROT;
         if (onDisk && !cluster.isOwn()) {
             throw new DrillException(action.key() + " is refused: the cluster's disks do not belong to this drill");
         }
@@ -235,6 +235,10 @@ final class FaultInjector {
                 });
             case DELETE_FILE -> nodes.forEach(node -> damage(node, step.argument("file"), false));
             case CORRUPT_FILE -> nodes.forEach(node -> damage(node, step.argument("file"), true));
+            case ROT ->
+                conditions
+                        .rot()
+                        .spread(nodes.stream().map(cluster::directory).toList(), partition(step.argument("partition")));
             case FILL_DISK -> {
                 full.addAll(nodes);
                 nodes.forEach(node -> Disks.fill(cluster.directory(node)));
