@@ -68,7 +68,7 @@ final class ExplanationText {
                 + " cannot be read from this broker's disk: ";
         return what
                 + switch (damage.repair()) {
-                    case REPAIRING -> "this broker is copying them from an in-sync replica";
+                    case REPAIRING -> "this broker is copying them from another replica";
                     case NONE, ASKING -> "checking whether another in-sync replica has them";
                     case KEPT ->
                         "no other in-sync replica is known to have them, or the cluster still needs this one."

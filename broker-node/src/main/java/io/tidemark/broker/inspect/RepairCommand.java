@@ -12,7 +12,7 @@ import picocli.CommandLine.ParentCommand;
         name = "repair",
         mixinStandardHelpOptions = true,
         description = {
-            "Has every replica of a partition read its whole log, and copy damaged ranges from an in-sync replica.",
+            "Has every replica of a partition read its whole log, and copy damaged ranges from another replica.",
             "The brokers must be running. Ends with status 1 if damage is left or a replica does not answer."
         },
         footer = {"", "Example:", "  log.sh repair orders 3"})

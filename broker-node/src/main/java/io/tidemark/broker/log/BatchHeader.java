@@ -123,8 +123,11 @@ public record BatchHeader(
 
     /** True unless the history has another leader epoch for this batch. The checksum does not cover the epoch. */
     boolean agreesWith(EpochHistory epochs) {
-        int epoch = epochs.epochAt(baseOffset);
-        return epoch < 0 || epoch == leaderEpoch;
+        int epoch = epochs.epochAt(lastOffset());
+        // The history begins at the log start offset. Below it, only the order of the epochs is known.
+        return epoch < 0
+                ? epochs.isEmpty() || leaderEpoch <= epochs.entries().get(0).epoch()
+                : epoch == leaderEpoch;
     }
 
     /** The largest timestamp of the records, ms; -1 for an empty batch, whose header may keep one for its producer. */

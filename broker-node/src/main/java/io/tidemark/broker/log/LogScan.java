@@ -187,8 +187,16 @@ final class LogScan {
             lastEpoch[0] = header.leaderEpoch();
             return true;
         };
+        long[] next = {
+            trusted.isEmpty() ? segment.base() : trusted.get(trusted.size() - 1).offset()
+        };
+        Predicate<BatchHeader> follows = header -> {
+            boolean right = header.baseOffset() == next[0];
+            next[0] = header.nextOffset();
+            return right;
+        };
         try {
-            if (tail(copy, settings, Long.MAX_VALUE, all).damage() != null) {
+            if (tail(copy, settings, 0, follows.and(all)).damage() != null) {
                 findGaps(segment, end);
                 copy.release();
                 copy = segment.withIndex(List.of());

@@ -63,9 +63,14 @@ public final class SealedSegment {
         return segment.checkedMs;
     }
 
+    /** Notes the time of a check in memory, so that the segment is not read again before it is stored. */
+    public void noteCheck(long nowMs) {
+        segment.checkedMs = nowMs;
+    }
+
     /** Blocking: stores the time of a check. Nothing may add or remove segments meanwhile (G1.50). */
     public void checkedAt(long nowMs, LogSettings settings) throws IOException {
-        segment.checkedMs = nowMs;
+
         // A crash right after a repair loses the summary and the index entries, which this rebuilds.
         index.putSummary(
                 log,

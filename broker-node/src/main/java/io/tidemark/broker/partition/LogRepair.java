@@ -12,6 +12,7 @@ import io.tidemark.broker.scrub.SegmentRepair;
 import io.tidemark.broker.work.Work;
 import io.tidemark.broker.work.WorkOrder;
 import io.tidemark.model.OffsetRange;
+import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.function.Consumer;
@@ -109,7 +110,14 @@ final class LogRepair {
         } else if (source == partition.replicaSettings().self()) {
             beside(repair::readAgain, this::step);
         } else {
-            fetch(partition, source, repair.wanted(), copy -> beside(() -> repair.take(copy), this::step));
+            // A part of a gap costs a whole segment to write. That is worth it only when no replica has had all of it.
+            Copy otherwise =
+                    partition.replica().errorAtDamage(repair.wanted()) == ErrorCode.CORRUPT_MESSAGE ? Copy.NONE : null;
+            fetch(
+                    partition,
+                    source,
+                    repair.wanted(),
+                    copy -> beside(() -> repair.take(copy == null ? otherwise : copy), this::step));
         }
     }
 

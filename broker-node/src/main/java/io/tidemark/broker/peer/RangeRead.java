@@ -69,7 +69,9 @@ final class RangeRead implements PeerCallback {
         if (row.errorCode() == Errors.KAFKA_STORAGE_ERROR.code() || row.errorCode() == Errors.CORRUPT_MESSAGE.code()) {
             return Copy.NONE;
         }
-        if (row.errorCode() != Errors.NONE.code() || !(row.records() instanceof MemoryRecords records)) {
+        if (row.errorCode() != Errors.NONE.code()
+                || !(row.records() instanceof MemoryRecords records)
+                || records.sizeInBytes() == 0) {
             return null;
         }
         ByteBuffer bytes = records.buffer().slice();

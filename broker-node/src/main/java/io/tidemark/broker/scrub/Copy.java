@@ -10,6 +10,6 @@ import java.nio.ByteBuffer;
  * @param cleanedTo the other replica may have removed records for newer ones below this offset (G1.37)
  */
 public record Copy(ByteBuffer batches, long end, long cleanedTo) {
-    /** The answer of a replica whose log is damaged at that offset, or ends there. */
+    /** The replica will not have that offset later either: the batches that it has sent before are worth keeping. */
     public static final Copy NONE = new Copy(ByteBuffer.allocate(0), -1, 0);
 }

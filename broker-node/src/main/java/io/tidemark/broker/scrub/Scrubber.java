@@ -108,7 +108,7 @@ public final class Scrubber {
             if (segment.damaged()) {
                 if (checkedMs != 0) {
                     // A restart forgets damage. The segment is then the first to be read.
-                    offer.partition.checked(offer.log, segment, 0);
+                    checked(offer, segment, 0);
                 } else if (tourMs >= intervalMs) {
                     // Damage that stays may grow.
                     offer.partition.suspect(offer.log, segment);
@@ -181,13 +181,18 @@ public final class Scrubber {
         for (long left = 4L * host.limits().sliceBytes(); left > 0; ) {
             BatchHeader header = reader.next();
             if (header == null) {
-                turn.offer.partition.checked(turn.offer.log, turn.segment, host.wallMs());
+                checked(turn.offer, turn.segment, host.wallMs());
                 return false;
             }
             left -= header.sizeInBytes();
             bytesRead.add(header.sizeInBytes());
         }
         return true;
+    }
+
+    private static void checked(Offer offer, SealedSegment segment, long wallMs) {
+        segment.noteCheck(wallMs);
+        offer.partition.checked(offer.log, segment, wallMs);
     }
 
     private static void failed(Offer offer, IOException problem) {

@@ -74,8 +74,8 @@ public final class WorkOrder {
     private boolean stopped;
     private boolean flushing;
     private boolean swapping;
-    /** Queues again the work that has waited for the swap in progress; null if none waits. */
-    private Runnable afterSwap;
+    /** The work that waits for the swap in progress, in order. */
+    private final ArrayDeque<Runnable> afterSwap = new ArrayDeque<>(0);
     /** Starts the blocking work that waits for the flush in progress; null if none waits. */
     private Runnable afterFlush;
 
@@ -310,11 +310,10 @@ public final class WorkOrder {
         swapping = true;
         beside(swap, problem -> {
             swapping = false;
-            Runnable waited = afterSwap;
-            afterSwap = null;
+
             endedBeside(problem, then);
-            if (waited != null) {
-                waited.run();
+            while (!swapping && !afterSwap.isEmpty()) {
+                afterSwap.remove().run();
             }
         });
     }
@@ -323,17 +322,11 @@ public final class WorkOrder {
     public void betweenSwaps(Runnable task, Runnable ifStopped) {
         run(
                 () -> {
-                    if (!swapping) {
+                    if (swapping) {
+                        afterSwap.add(() -> betweenSwaps(task, ifStopped));
+                    } else {
                         task.run();
-                        return;
                     }
-                    Runnable earlier = afterSwap;
-                    afterSwap = () -> {
-                        if (earlier != null) {
-                            earlier.run();
-                        }
-                        betweenSwaps(task, ifStopped);
-                    };
                 },
                 ifStopped);
     }

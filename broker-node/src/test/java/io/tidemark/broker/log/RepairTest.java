@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages sealed segments on a simulated disk, and repairs them from a second log (G3). */
 @Tag("core")
@@ -64,6 +65,25 @@ class RepairTest {
                     .as("position %d", position)
                     .isEqualTo(log(other).epochs());
         }
+    }
+
+    /** The history of leader epochs begins at the log start offset, which may lie inside a batch. */
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3})
+    void leaderEpochIsCheckedAtAndBelowTheLogStart(long logStart) throws IOException {
+        rig.disk.flip(FILE, keyed(rig).batches().get(0).sizeInBytes() + 14);
+        log(rig).raiseLogStart(logStart);
+        search(rig);
+        assertThat(log(rig).segments().first().gaps()).extracting(Gap::offsets).containsExactly(new OffsetRange(1, 3));
+    }
+
+    /** A wrong offset would be served, and a wrong timestamp would decide about retention. */
+    @ParameterizedTest
+    @ValueSource(ints = {7, 36})
+    void indexIsNotRebuiltFromADamagedBatch(int position) throws IOException {
+        rig.disk.flip(FILE, position);
+        LogScan.summaryOf(ID, log(rig).segments().first(), new MemoryOffsetIndex(), 8, CrashRig.SETTINGS);
+        assertThat(log(rig).damaged()).containsExactly(new OffsetRange(0, 1));
     }
 
     /** G3.3. */

@@ -1,5 +1,6 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.broker.log.IndexEntry;
 import io.tidemark.broker.partition.PartitionHost;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -69,6 +70,7 @@ final class CompactionChecks {
             if (!name.endsWith(".log")) {
                 continue;
             }
+            indexMatches(machine, host, directory.resolve(name));
             for (RecordBatch batch : MemoryRecords.readableRecords(machine.file(directory.resolve(name)))
                     .batches()) {
                 batch.forEach(record -> present.add(record.offset()));
@@ -93,5 +95,18 @@ final class CompactionChecks {
             }
         });
         return gone;
+    }
+
+    /** G1.52: the index has no entries of a file that was replaced. */
+    private static void indexMatches(Machine machine, PartitionHost host, Path segment) {
+        ByteBuffer file = machine.file(segment);
+        long base = Long.parseLong(segment.getFileName().toString().replace(".log", ""));
+        for (IndexEntry entry : machine.index().entries(host.id(), base)) {
+            if (base < host.log().cleaned().firstDirty()
+                    && (entry.position() + Long.BYTES > file.limit()
+                            || file.getLong(entry.position()) != entry.offset())) {
+                throw new Violation("G1.52", "broker " + machine.id() + " has " + entry + " for " + segment);
+            }
+        }
     }
 }

@@ -92,7 +92,7 @@ final class Leftovers {
         for (String name : machine.names(Path.of(""))) {
             // A directory without an identity may contain data that somebody misses, so brokers keep it.
             boolean identified = machine.file(Path.of(name, METADATA_FILE)) != null;
-            if (identified && !names.contains(name) && !name.endsWith("-damaged")) {
+            if (identified && !names.contains(name) && !name.contains("-damaged")) {
                 return "directory " + name;
             }
         }

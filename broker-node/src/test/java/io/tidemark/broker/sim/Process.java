@@ -361,15 +361,15 @@ public final class Process {
         every(Controllers.HEARTBEAT_MS, this::checkLease);
         every(RETENTION_MS, this::applyRetention);
         if (sim.compacts()) {
-            Cleaner cleaner = new Cleaner(new SimCleanerHost(sim, this, chance), new DiskRoom(0), chance::bits);
+            Cleaner cleaner = new Cleaner(new SimCleanerHost(sim, this, chance, 20_000), new DiskRoom(0), chance::bits);
             every(
                     chance.between(200, 3_000),
                     () -> loops().forEach(loop -> loop.post(() -> List.copyOf(loop.hosts())
                             .forEach(host -> host.compaction().offerTo(cleaner, SegmentLog.NO_CLOCK)))));
         }
         if (sim.decays()) {
-            Decay decay =
-                    new Decay(sim, machine(), chance, new Scrubber(new SimCleanerHost(sim, this, chance), () -> false));
+            Decay decay = new Decay(
+                    sim, machine(), chance, new Scrubber(new SimCleanerHost(sim, this, chance, 1_000), () -> false));
             every(Decay.STEP_MS, () -> {
                 decay.scrubber().plan(Decay.INTERVAL_MS, Decay.STEP_MS);
                 loops().forEach(loop ->

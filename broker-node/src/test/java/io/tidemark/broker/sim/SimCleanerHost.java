@@ -3,10 +3,10 @@ package io.tidemark.broker.sim;
 import io.tidemark.broker.compaction.Cleaner;
 
 /** Runs the cleaner of one process on virtual time, in slices so small that faults fall into its rounds. */
-record SimCleanerHost(Simulation sim, Process process, Chance chance) implements Cleaner.Host {
+record SimCleanerHost(Simulation sim, Process process, Chance chance, int longestDelayMicros) implements Cleaner.Host {
     @Override
     public void after(long nanos, Runnable task) {
-        sim.queue().after(nanos / 1000 + chance.delay(50, 20_000), () -> process.run(task, null));
+        sim.queue().after(nanos / 1000 + chance.delay(50, longestDelayMicros), () -> process.run(task, null));
     }
 
     @Override
