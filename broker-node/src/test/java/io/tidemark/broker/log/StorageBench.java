@@ -48,26 +48,21 @@ public final class StorageBench {
 
     /** Measures the last hundred rolls, and the start after an orderly stop. */
     private static String segments(Path root, int count) throws Exception {
-        double ourRolls = 0;
-        double theirRolls = 0;
         Path theirs = root.resolve("kafka/topic-3");
+        double theirRolls;
+        // One after the other, because each segment is an open file.
+        try (KafkaCleanedLog kafka = new KafkaCleanedLog(theirs, 1024)) {
+            theirRolls = lastHundred(count, batch -> {
+                kafka.append(batch);
+                kafka.log.roll();
+            });
+            kafka.log.flush(true);
+        }
         try (LogRig rig = LogRig.created(root, LogSettings.DEFAULTS)) {
-            try (KafkaCleanedLog kafka = new KafkaCleanedLog(theirs, 1024)) {
-                for (int offset = 0; offset < count; offset++) {
-                    ByteBuffer batch = Batches.batch(offset, 0, 1, offset);
-                    kafka.append(batch);
-                    rig.append(0, batch);
-                    double start = cpuSeconds();
-                    rig.log.roll();
-                    double between = cpuSeconds();
-                    kafka.log.roll();
-                    if (offset >= count - 100) {
-                        ourRolls += between - start;
-                        theirRolls += cpuSeconds() - between;
-                    }
-                }
-                kafka.log.flush(true);
-            }
+            double ourRolls = lastHundred(count, batch -> {
+                rig.append(0, batch);
+                rig.log.roll();
+            });
             rig.log.close();
             double start = cpuSeconds();
             rig.open(LogRig.clean());
@@ -85,6 +80,19 @@ public final class StorageBench {
                         ours / opening);
             }
         }
+    }
+
+    private interface Roll {
+        void after(ByteBuffer batch) throws Exception;
+    }
+
+    private static double lastHundred(int count, Roll roll) throws Exception {
+        double start = 0;
+        for (int offset = 0; offset < count; offset++) {
+            start = offset == count - 100 ? cpuSeconds() : start;
+            roll.after(Batches.batch(offset, 0, 1, offset));
+        }
+        return cpuSeconds() - start;
     }
 
     private static String scrub(Path root) throws Exception {
