@@ -21,8 +21,9 @@ import java.util.function.Supplier;
 
 /** Runs the cleaner and the scrubber of a broker on one thread, and has the partitions offer their logs regularly. */
 final class CleanerThread implements Cleaner.Host {
-    private static final int SLICE_BYTES = 256 << 10;
-    private static final long LATE_NANOS = 5_000_000;
+    private static final int SLICE_BYTES = 64 << 10;
+    /** A request passes several loops, so that delays of a millisecond already show in its latency. */
+    private static final long LATE_NANOS = 300_000;
 
     /** Limits of the time between two checks of the back-off, which a request may change. */
     private static final long SHORTEST_TICK_MS = 100;

@@ -23,6 +23,7 @@ public final class Cleaner {
     private static final Logger LOG = LoggerFactory.getLogger(Cleaner.class);
     private static final long FIRST_RETRY_MS = 1_000;
     private static final long LAST_RETRY_MS = 3_600_000;
+    private static final long URGENT_BYTES = 4L << 30;
 
     /** The offers of all partitions arrive within this time, and are compared before one is chosen. */
     private static final long GATHER_NANOS = 20_000_000;
@@ -67,6 +68,8 @@ public final class Cleaner {
 
     private Round round;
     private long beganMs;
+    /** The dirty bytes of all logs that were due when the round began. */
+    private long dirtyBytes;
 
     /** @param secrets must be unpredictable for clients (G1.40) */
     public Cleaner(Host host, DiskRoom room, RandomGenerator secrets) {
@@ -112,6 +115,9 @@ public final class Cleaner {
             return;
         }
         chosen = Collections.max(due.values(), Comparator.comparing(Offer::backlog, Backlog.BY_URGENCY));
+        dirtyBytes = due.values().stream()
+                .mapToLong(offer -> offer.backlog.dirtyBytes())
+                .sum();
         due.remove(chosen.partition.name());
         beganMs = nowMs();
         later(0, () -> {
@@ -133,9 +139,8 @@ public final class Cleaner {
         long startNanos = host.nanoTime();
         long bytesBefore = round.ioBytes();
         NewSegment finished = round.work(limits.sliceBytes);
-        long pause = pace.pauseAfter(
-                host.nanoTime() - startNanos, host.loopsLate(), chosen.backlog.overdueMs() > 0 || room.low(), (long)
-                        ((round.ioBytes() - bytesBefore) * 1e9 / limits.bytesPerSecond));
+        long pause = pace.pauseAfter(host.nanoTime() - startNanos, host.loopsLate(), urgent(), (long)
+                ((round.ioBytes() - bytesBefore) * 1e9 / limits.bytesPerSecond));
         partition.status(partition.status().with(round.progress()));
         if (finished == null) {
             later(pause, this::slice);
@@ -143,6 +148,11 @@ public final class Cleaner {
             partition.swap(
                     finished, round.end(), swapped -> later(pause, swapped ? this::slice : () -> refused(finished)));
         }
+    }
+
+    /** True if compaction must not fall further behind, although clients may feel it. */
+    private boolean urgent() {
+        return chosen.backlog.overdueMs() > 0 || room.low() || dirtyBytes > URGENT_BYTES;
     }
 
     private void refused(NewSegment segment) throws IOException {

@@ -161,7 +161,8 @@ public final class Scrubber {
             failed(turn.offer, e);
         }
         long leastNanos = (long) ((bytesRead() - before) * 1e6 / Math.max(LEAST_BYTES_PER_MS, 2 * bytesPerMs));
-        long pause = pace.pauseAfter(host.nanoTime() - startNanos, host.loopsLate(), false, leastNanos);
+        long pause = pace.pauseAfter(
+                host.nanoTime() - startNanos, host.loopsLate(), turn.ageMs > intervalMs / SPEED, leastNanos);
         host.after(
                 pause,
                 more
