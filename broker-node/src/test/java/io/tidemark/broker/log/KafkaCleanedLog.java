@@ -74,7 +74,7 @@ final class KafkaCleanedLog implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        log.close();
         scheduler.shutdown();
+        log.close();
     }
 }
