@@ -88,11 +88,11 @@ final class Leftovers {
         return loop.watchers() > READERS ? loop.watchers() + " readers" : null;
     }
 
-    private static String found(Machine machine, Set<PartitionId> ids, Set<String> names) {
+    private String found(Machine machine, Set<PartitionId> ids, Set<String> names) {
         for (String name : machine.names(Path.of(""))) {
             // A directory without an identity may contain data that somebody misses, so brokers keep it.
             boolean identified = machine.file(Path.of(name, METADATA_FILE)) != null;
-            if (identified && !names.contains(name) && !name.contains("-damaged")) {
+            if (identified && !names.contains(name) && !(sim.decays() && name.contains("-damaged"))) {
                 return "directory " + name;
             }
         }
