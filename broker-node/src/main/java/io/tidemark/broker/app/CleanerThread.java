@@ -12,7 +12,9 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.RepairOrder;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -93,11 +95,17 @@ final class CleanerThread implements Cleaner.Host {
     }
 
     private void passOrders(AllHosts hosts) {
-        Map<String, String> orders = image.get().configs(ConfigResource.CLUSTER_DEFAULT);
-        if (orders.keySet().stream().anyMatch(key -> key.startsWith(RepairOrder.PREFIX))) {
-            hosts.post(host -> RepairOrder.parse(orders.get(RepairOrder.key(host.id())))
-                    .filter(order -> order.isCurrent(wallMs()))
-                    .ifPresent(host.scrub()::carryOut));
+        Map<String, RepairOrder> orders = new HashMap<>();
+        image.get().configs(ConfigResource.CLUSTER_DEFAULT).forEach((key, value) -> {
+            if (key.startsWith(RepairOrder.PREFIX)) {
+                RepairOrder.parse(value)
+                        .filter(order -> order.isCurrent(wallMs()))
+                        .ifPresent(order -> orders.put(key, order));
+            }
+        });
+        if (!orders.isEmpty()) {
+            hosts.post(host ->
+                    Optional.ofNullable(orders.get(RepairOrder.key(host.id()))).ifPresent(host.scrub()::carryOut));
         }
     }
 

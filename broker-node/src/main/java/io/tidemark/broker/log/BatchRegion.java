@@ -19,12 +19,12 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
             int size, long segmentEnd, long offset, long bound, int maxBytes, boolean atLeastOne, boolean skipEmpty) {}
 
     /**
-     * Finds the region by reading headers, starting at {@code from}, a batch boundary at or before the first batch. An
-     * {@code index}, if not null, shortens the scan. Returns null if no batch may be returned. Throws
+     * Finds the region by reading headers, starting at {@code from}, a batch boundary at or before the first batch. The
+     * {@code index} shortens the scan. Returns null if no batch may be returned. Throws
      * DamagedLogException if it meets damage that was not known before.
      */
     static BatchRegion find(Path segment, Disk.File file, int from, MemoryIndex index, Query query) throws IOException {
-        int entryAt = index == null ? -1 : index.floorOffset(query.offset());
+        int entryAt = index.floorOffset(query.offset());
         boolean toTheEnd = query.segmentEnd() <= query.bound() && query.size() - from <= query.maxBytes();
         if (toTheEnd && !query.skipEmpty() && entryAt >= 0 && index.get(entryAt).offset() == query.offset()) {
             // The usual read of a follower that keeps up: the index has the whole answer.
@@ -52,7 +52,7 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
             return new BatchRegion(start, query.size(), first.baseOffset(), query.segmentEnd());
         }
         long next = first.nextOffset();
-        if (index != null && limit > end) {
+        if (limit > end) {
             int entry = Math.min(index.floorPosition((int) limit), index.floorOffset(query.bound()));
             if (entry >= 0 && index.get(entry).position() > end) {
                 end = index.get(entry).position();

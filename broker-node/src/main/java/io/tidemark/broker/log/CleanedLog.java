@@ -17,7 +17,7 @@ public final class CleanedLog {
     private final LogReader reader;
     private volatile long firstDirty;
     /** The number of repairs, each of which may bring records that a running round has not seen. */
-    int repairs;
+    private int repairs;
 
     CleanedLog(PartitionId id, SegmentList segments, OffsetIndex index, LogReader reader, Completeness completeness) {
         this.id = id;
@@ -95,6 +95,11 @@ public final class CleanedLog {
     public void dirtyFrom(long offset) {
         repairs++;
         firstDirty = Math.min(firstDirty, offset);
+    }
+
+    /** The number of segments that were repaired since the log was opened. */
+    public int repairs() {
+        return repairs;
     }
 
     /** True if the segment is still in the log, which was not cut since {@code seen} was taken. */

@@ -47,7 +47,7 @@ final class GapSearch {
         return of(segment.file(), segment.base(), size, endOffset, EpochHistory.EMPTY);
     }
 
-    /** @param epochs the history of the log; offsets for which it has no epoch are not compared with it */
+    /** @param epochs the history of the log; an empty one accepts any leader epoch */
     static List<Gap> of(Disk.File file, long base, int size, long endOffset, EpochHistory epochs) throws IOException {
         return new GapSearch(file, size, endOffset, epochs).gaps(base);
     }

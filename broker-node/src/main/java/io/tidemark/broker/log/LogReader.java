@@ -74,12 +74,7 @@ final class LogReader {
             return slice(segment, finding.get().region());
         }
         return new ReadResult.Cold(coldReads.lookUp(
-                segment,
-                generation,
-                query,
-                entryFor(segment, offset),
-                new IndexEntry(soundFrom, behindDamage, -1),
-                epochs.history()));
+                segment, generation, query, entry, new IndexEntry(soundFrom, behindDamage, -1), epochs.history()));
     }
 
     /** Returns a task that checks the batch at {@code offset}. */

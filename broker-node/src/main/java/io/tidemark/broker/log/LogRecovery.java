@@ -148,9 +148,7 @@ public final class LogRecovery {
         }
         if (settings.disk().synced() && log.recoveryPoint() < log.logEndOffset()) {
             // The replica counts the whole log as synced from its start on (B16).
-            FlushTask task = log.flushTask();
-            task.run();
-            log.completed(task);
+            log.flushNow();
         }
         return new OpenedLog(log, highWatermark, cut);
     }

@@ -150,15 +150,11 @@ final class LogScan {
         return new Tail(scanner.position(), scanner.damage());
     }
 
-    /** The header of the first batch of a segment; empty if there is no batch or its header cannot be read. */
-    static Optional<BatchHeader> firstHeader(Segment segment) throws IOException {
-        return Optional.ofNullable(
-                segment.scanner(0, BatchScanner.NEAR, Long.MAX_VALUE).next());
-    }
-
     /** The largest timestamp of the first batch, ms; -1 if unknown. */
     static long firstTimestamp(Segment segment) throws IOException {
-        return firstHeader(segment).map(BatchHeader::maxTimestamp).orElse(-1L);
+        BatchHeader first =
+                segment.scanner(0, BatchScanner.NEAR, Long.MAX_VALUE).next();
+        return first == null ? -1 : first.maxTimestamp();
     }
 
     /** The stored summary, if it matches the size of the file. */

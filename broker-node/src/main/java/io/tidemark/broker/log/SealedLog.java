@@ -46,7 +46,7 @@ public final class SealedLog {
         this.files = log.segments();
         this.index = index;
         this.generation = generation;
-        this.repairs = log.cleaned().repairs;
+        this.repairs = log.cleaned().repairs();
         this.settings = log.settings();
         this.epochs = log.epochs();
         this.firstDirty = firstDirty;

@@ -278,9 +278,7 @@ public final class SegmentLog {
             roll();
         }
         if (recoveryPoint() < segments.active().base()) {
-            FlushTask task = flushTask();
-            task.run();
-            completed(task);
+            flushNow();
         }
     }
 
@@ -295,6 +293,13 @@ public final class SegmentLog {
     public FlushTask flushTask() {
         checkNothingStaged();
         return flushes.take(tail.end(), producers, settings);
+    }
+
+    /** Blocking: takes a {@link #flushTask}, runs it and completes it. */
+    void flushNow() throws IOException {
+        FlushTask task = flushTask();
+        task.run();
+        completed(task);
     }
 
     /** Takes back a task, whether it has run or not. If it succeeded, {@link #recoveryPoint} rises. */

@@ -42,7 +42,6 @@ public final class DamageWatch {
 
     private boolean looking;
     private List<Gap> told = List.of();
-    private int repairs;
 
     DamageWatch(OpenPartition partition) {
         this.partition = partition;
@@ -120,16 +119,6 @@ public final class DamageWatch {
         return told;
     }
 
-    /** The number of segments that were written anew since the log was opened. */
-    int repairs() {
-        return repairs;
-    }
-
-    void repaired() {
-        repairs++;
-        forget();
-    }
-
     /**
      * Reports the damaged ranges of the log to the replica if they have changed. Called after work that can find damage
      * on its way.
@@ -150,7 +139,7 @@ public final class DamageWatch {
         }
     }
 
-    /** Must be called before the log is truncated: new batches may get the offsets that were checked. */
+    /** Called before a truncation and after a repair: new batches may get the offsets that were checked. */
     void forget() {
         looked.clear();
     }

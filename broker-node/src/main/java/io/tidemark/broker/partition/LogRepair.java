@@ -129,7 +129,7 @@ final class LogRepair {
         partition.swap(finished, repair.cleanedTo(), swapped -> {
             if (swapped) {
                 partition.log().cleaned().dirtyFrom(segment.base());
-                damage.repaired();
+                damage.forget();
                 OpenPartition.LOG.warn(
                         "[{}] the damaged segment at offset {} was written anew {}",
                         partition.name(),

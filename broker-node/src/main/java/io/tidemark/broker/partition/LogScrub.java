@@ -43,7 +43,8 @@ public final class LogScrub implements Scrubbable {
     }
 
     public Status status() {
-        return new Status(progress, damage.gaps(), damage.repairs(), orderSearched);
+        int repairs = partition.log() == null ? 0 : partition.log().cleaned().repairs();
+        return new Status(progress, damage.gaps(), repairs, orderSearched);
     }
 
     /** Offers the log. Segments that are offered for the second time become cold: the page cache may have lost them. */
@@ -90,28 +91,28 @@ public final class LogScrub implements Scrubbable {
 
     @Override
     public void checked(SealedLog log, SealedSegment segment, long wallMs) {
-        Runnable store = () -> {
-            if (partition.log().cleaned().stillHas(log, segment)) {
-                work.swap(() -> segment.checkedAt(wallMs, log.settings()), problem -> {
+        ifStillThere(
+                log,
+                segment,
+                () -> work.swap(() -> segment.checkedAt(wallMs, log.settings()), problem -> {
                     if (problem != null) {
                         work.fail(problem);
                     }
-                });
-            }
-        };
-        partition.loop().post(() -> work.betweenSwaps(store, () -> {}));
+                }));
     }
 
     @Override
     public void suspect(SealedLog log, SealedSegment segment) {
-        partition
-                .loop()
-                .post(() -> work.betweenSwaps(
-                        () -> {
-                            if (partition.log().cleaned().stillHas(log, segment)) {
-                                damage.search(segment.base(), segment.end(), () -> {});
-                            }
-                        },
-                        () -> {}));
+        ifStillThere(log, segment, () -> damage.search(segment.base(), segment.end(), () -> {}));
+    }
+
+    /** Runs a task on the loop between two swaps, unless the segment has left the log by then. */
+    private void ifStillThere(SealedLog log, SealedSegment segment, Runnable task) {
+        Runnable guarded = () -> {
+            if (partition.log().cleaned().stillHas(log, segment)) {
+                task.run();
+            }
+        };
+        partition.loop().post(() -> work.betweenSwaps(guarded, () -> {}));
     }
 }

@@ -58,9 +58,7 @@ record KeyedLog(SegmentLog log) {
     /** Rolls and syncs, so that all records can be compacted. */
     KeyedLog seal() throws IOException {
         log.roll();
-        FlushTask task = log.flushTask();
-        task.run();
-        log.completed(task);
+        log.flushNow();
         return this;
     }
 
