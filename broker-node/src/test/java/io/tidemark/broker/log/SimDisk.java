@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -55,6 +56,10 @@ public final class SimDisk implements Disk {
     private Faults faults = (operation, path, bytes) -> {};
     private final NavigableMap<Path, Node> live = new TreeMap<>();
     private final NavigableMap<Path, Node> durable = new TreeMap<>();
+
+    /** The names for which {@link #live} and {@link #durable} may differ. */
+    private final Set<Path> changedNames = new HashSet<>();
+
     private final Set<Path> directories = new TreeSet<>();
     /** Directories whose own name was not synced. */
     private final Set<Path> newDirectories = new TreeSet<>();
@@ -208,6 +213,7 @@ public final class SimDisk implements Disk {
         goneDirectories.clear();
         Set<Path> names = new TreeSet<>(live.keySet());
         names.addAll(durable.keySet());
+        changedNames.clear();
         for (Path name : names) {
             Node before = durable.get(name);
             Node after = live.get(name);
@@ -282,6 +288,7 @@ public final class SimDisk implements Disk {
         faults.before(Operation.CREATE, path, 0);
         Node node = new Node();
         live.put(path, node);
+        changedNames.add(path);
         return new SimFile(path, node);
     }
 
@@ -355,6 +362,7 @@ public final class SimDisk implements Disk {
         node.write(ByteBuffer.wrap(content), 0);
         node.sync();
         live.put(path, node);
+        changedNames.add(path);
     }
 
     @Override
@@ -366,7 +374,9 @@ public final class SimDisk implements Disk {
         for (NavigableMap<Path, Node> names : List.of(live, durable)) {
             for (Path path : List.copyOf(near(names, from).keySet())) {
                 if (path.startsWith(from)) {
-                    names.put(to.resolve(from.relativize(path)), names.remove(path));
+                    Path renamed = to.resolve(from.relativize(path));
+                    names.put(renamed, names.remove(path));
+                    changedNames.add(renamed);
                 }
             }
         }
@@ -384,6 +394,7 @@ public final class SimDisk implements Disk {
     }
 
     private void remove(Path path) {
+        changedNames.addAll(near(live, path).keySet());
         near(live, path).keySet().removeIf(name -> name.startsWith(path));
         if (directories.contains(path)) {
             if (newDirectories.remove(path)) {
@@ -418,12 +429,12 @@ public final class SimDisk implements Disk {
                 durable.keySet().removeIf(name -> name.startsWith(gone));
             }
         }
-        near(durable, directory).keySet().removeIf(path -> isIn(directory, path));
-        near(live, directory).forEach((path, node) -> {
+        for (Path path : List.copyOf(changedNames)) {
             if (isIn(directory, path)) {
-                durable.put(path, node);
+                set(durable, path, live.get(path));
+                changedNames.remove(path);
             }
-        });
+        }
     }
 
     private final class SimFile implements File {

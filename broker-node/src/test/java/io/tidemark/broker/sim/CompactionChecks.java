@@ -4,12 +4,10 @@ import io.tidemark.broker.log.IndexEntry;
 import io.tidemark.broker.partition.PartitionHost;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -63,8 +61,8 @@ final class CompactionChecks {
     /** G1.10, G1.37: a complete log has the last record of each key. Returns the number of records that are gone. */
     long lastRecordsStay(Machine machine, PartitionHost host) {
         Path directory = Path.of(host.name().toString());
-        Map<String, Long> last = new TreeMap<>();
-        Set<Long> present = new HashSet<>();
+        Map<String, Long> last = new HashMap<>();
+        BitSet present = new BitSet();
         long gone = 0;
         for (String name : new TreeSet<>(machine.names(directory))) {
             if (!name.endsWith(".log")) {
@@ -73,7 +71,7 @@ final class CompactionChecks {
             indexMatches(machine, host, directory.resolve(name));
             for (RecordBatch batch : MemoryRecords.readableRecords(machine.file(directory.resolve(name)))
                     .batches()) {
-                batch.forEach(record -> present.add(record.offset()));
+                batch.forEach(record -> present.set((int) record.offset()));
                 for (long offset = Math.max(batch.baseOffset(), host.log().logStartOffset());
                         offset < batch.nextOffset();
                         offset++) {
@@ -82,12 +80,12 @@ final class CompactionChecks {
                     if (original != null) {
                         last.put(original.key, offset);
                     }
-                    gone += present.contains(offset) ? 0 : 1;
+                    gone += present.get((int) offset) ? 0 : 1;
                 }
             }
         }
         last.forEach((key, offset) -> {
-            if (offset >= forgivenBelow && !present.contains(offset)) {
+            if (offset >= forgivenBelow && !present.get(offset.intValue())) {
                 throw new Violation(
                         "G1.37",
                         "broker " + machine.id() + " " + host.name() + " lacks the last record of " + key

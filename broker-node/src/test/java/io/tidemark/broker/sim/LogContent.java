@@ -42,6 +42,9 @@ final class LogContent {
 
     /** Continues reading up to {@code target}; returns the new batches. */
     List<PartitionHistory.Batch> readTo(long target) {
+        if (end >= target) {
+            return List.of();
+        }
         List<PartitionHistory.Batch> news = new ArrayList<>();
         if (segment != null && identity != identity()) { // The file was replaced since the last call.
             segment = null;
@@ -102,7 +105,7 @@ final class LogContent {
 
     private Path segmentOf(long offset) {
         Path directory = Path.of(name.toString());
-        Path exact = directory.resolve(String.format("%020d%s", offset, SUFFIX));
+        Path exact = directory.resolve(fileName(offset));
         if (machine.file(exact) != null) {
             return exact;
         }
@@ -115,6 +118,11 @@ final class LogContent {
                 }
             }
         }
-        return directory.resolve(String.format("%020d%s", Math.max(0, best), SUFFIX));
+        return directory.resolve(fileName(Math.max(0, best)));
+    }
+
+    private static String fileName(long base) {
+        String digits = Long.toString(base);
+        return "0".repeat(20 - digits.length()) + digits + SUFFIX;
     }
 }
