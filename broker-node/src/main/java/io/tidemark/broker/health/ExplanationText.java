@@ -189,7 +189,7 @@ final class ExplanationText {
         if (follower.end() >= 0) {
             long behind = why.logEnd() - follower.end();
             text.append("; at ").append(follower.end());
-            text.append(behind == 0 ? ", at the end" : ", " + behind + " behind");
+            text.append(behind <= 0 ? ", at the end" : ", " + behind + " behind");
         }
         if (follower.heardAgoMs() >= 0) {
             text.append(", last fetched ").append(time(follower.heardAgoMs())).append(" ago");

@@ -300,7 +300,7 @@ final class IsrProposals {
     long nextDeadlineMs(long nowMs) {
         long next = refusals.nextMs(nowMs);
         for (FollowerProgress follower : leader.followers().values()) {
-            if (follower.end() == log.end()) {
+            if (follower.end() == log.writtenEnd()) {
                 continue;
             }
             long deadline = follower.lagDeadlineMs(settings.lagTimeMaxMs()) + 1;

@@ -59,7 +59,7 @@ record LeaderExplainer(LeaderState leader, LeaderHighWatermark highWatermark, Re
 
     private Explanation.Follower follower(FollowerProgress follower, long nowMs) {
         boolean member = leader.isr().isr().contains(follower.id);
-        boolean behind = follower.end() != leader.log().end();
+        boolean behind = follower.end() != leader.log().writtenEnd();
         return new Explanation.Follower(
                 follower.id,
                 member,
@@ -76,7 +76,7 @@ record LeaderExplainer(LeaderState leader, LeaderHighWatermark highWatermark, Re
 
     /** A follower at the log end offset was caught up when its session last fetched (B14). */
     private long caughtUpMs(FollowerProgress follower) {
-        boolean idle = follower.end() == leader.log().end() && follower.session() != null;
+        boolean idle = follower.end() == leader.log().writtenEnd() && follower.session() != null;
         return idle ? Math.max(follower.lastCaughtUpMs(), follower.session().lastFetchMs()) : follower.lastCaughtUpMs();
     }
 

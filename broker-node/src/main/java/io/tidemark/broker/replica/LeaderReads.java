@@ -36,10 +36,10 @@ final class LeaderReads {
         return error;
     }
 
-    /** A follower reads up to the log end offset. */
+    /** A follower reads all that is written, synced or not (B16). */
     ReadVerdict allowed(Fetch.OfFollower fetch) {
         return new ReadVerdict.Allowed(
-                log.end(),
+                log.writtenEnd(),
                 log.highWatermark(),
                 log.highWatermark(),
                 log.logStart(),
@@ -86,7 +86,7 @@ final class LeaderReads {
             return OffsetQuery.Answer.refused(ErrorCode.OFFSET_NOT_AVAILABLE);
         }
         return new OffsetQuery.Answer(
-                ErrorCode.NONE, query.fromClient() ? log.highWatermark() : log.end(), leader.leaderEpoch());
+                ErrorCode.NONE, query.fromClient() ? log.highWatermark() : log.writtenEnd(), leader.leaderEpoch());
     }
 
     /**
@@ -102,7 +102,7 @@ final class LeaderReads {
         if (error != ErrorCode.NONE) {
             return EpochQuery.Answer.refused(error);
         }
-        EpochAndOffset found = log.epochs().endOffsetFor(query.epoch(), log.end());
+        EpochAndOffset found = log.epochs().endOffsetFor(query.epoch(), log.writtenEnd());
         return new EpochQuery.Answer(ErrorCode.NONE, found.epoch(), found.offset());
     }
 }

@@ -156,7 +156,7 @@ final class LeaderState {
 
     /** R4.13. */
     boolean caughtUp(FollowerProgress follower, long nowMs) {
-        return follower.caughtUp(log.end(), nowMs, settings.lagTimeMaxMs());
+        return follower.caughtUp(log.writtenEnd(), nowMs, settings.lagTimeMaxMs());
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.Map;
  *   change refused            the change; high watermark, if that releases joiners
  *   append                    staged, or refused, or answered at once
  *   written                   answers to acks=0 and 1, followers notified, high watermark with acks=all
+ *   written, not yet synced   followers notified
  *   log start stored          deletions
  *   fetch of a follower       its progress, deletions, joiners, high watermark, answer
  *   tick                      timeouts, shrink, resend, high watermark, joiners, report
@@ -152,14 +153,22 @@ final class Leading {
         appends.produce(request, nowMs, effects);
     }
 
-    void written(long end, long nowMs, Effects effects) {
-        for (FollowerProgress follower : leader.followers().values()) {
-            follower.leaderEndMoves(log.end());
+    /** Lets the followers fetch up to {@code end}, so that they sync while this replica does (B16). */
+    void offer(long end, Effects effects) {
+        if (end > log.writtenEnd()) {
+            for (FollowerProgress follower : leader.followers().values()) {
+                follower.leaderEndMoves(log.writtenEnd());
+            }
+            log.unsynced(end);
+            watchers.dataArrived(effects);
         }
+    }
+
+    void written(long end, long nowMs, Effects effects) {
+        appends.written(end, effects);
+        offer(end, effects);
         mark.endMoves(nowMs);
         log.written(end);
-        appends.written(end, effects);
-        watchers.dataArrived(effects);
         mark.advance(nowMs, effects);
     }
 
@@ -185,7 +194,7 @@ final class Leading {
         if (fetch.record()) {
             FollowerProgress follower = leader.followers().get(fetch.replicaId());
             long before = follower.end();
-            follower.fetched(fetch.offset(), fetch.logStart(), log.end(), nowMs, fetch.clock());
+            follower.fetched(fetch.offset(), fetch.logStart(), log.writtenEnd(), nowMs, fetch.clock());
             deletions.answerReached(effects);
             proposals.proposeJoiners(nowMs, effects);
             if (follower.end() != before) {

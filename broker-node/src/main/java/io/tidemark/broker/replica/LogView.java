@@ -5,7 +5,7 @@ import io.tidemark.model.EpochHistory;
 
 /**
  * Tracks the offsets of the log as the replica knows them. Invariant: storedStart <= logStart <= highWatermark <= end
- * <= stagedEnd (R1.4).
+ * <= writtenEnd <= stagedEnd (R1.4).
  */
 final class LogView {
     /** First readable offset. */
@@ -15,8 +15,11 @@ final class LogView {
      * and what a leader counts for itself (R3.27).
      */
     private long storedStart;
-    /** Log end offset: all below it has returned from write, but is not necessarily synced (B22). */
+    /** Log end offset: all below it has returned from write (B22), and is synced if the topic asks for that (B16). */
     private long end;
+
+    /** End of the records that have returned from write. Followers read up to here. */
+    private long writtenEnd;
     /** End of the staged records: the next offset to assign. */
     private long stagedEnd;
 
@@ -30,6 +33,7 @@ final class LogView {
         this.logStart = logStart;
         this.storedStart = logStart;
         this.end = end;
+        this.writtenEnd = end;
         this.stagedEnd = end;
         this.epochs = epochs;
         this.highWatermark = clamp(highWatermark);
@@ -45,6 +49,10 @@ final class LogView {
 
     long end() {
         return end;
+    }
+
+    long writtenEnd() {
+        return writtenEnd;
     }
 
     long stagedEnd() {
@@ -83,6 +91,12 @@ final class LogView {
     void written(long newEnd) {
         Check.that(newEnd >= end && newEnd <= stagedEnd, "written end lies between end and staged end", newEnd, end);
         end = newEnd;
+        writtenEnd = Math.max(writtenEnd, newEnd);
+    }
+
+    void unsynced(long newEnd) {
+        Check.that(newEnd >= writtenEnd && newEnd <= stagedEnd, "only staged records are written", newEnd, writtenEnd);
+        writtenEnd = newEnd;
     }
 
     void highWatermark(long mark) {
@@ -112,6 +126,7 @@ final class LogView {
         completeFrom = 0;
         storedStart = Math.min(storedStart, start);
         end = newEnd;
+        writtenEnd = newEnd;
         stagedEnd = newEnd;
         epochs = history;
         highWatermark = Math.max(start, Math.min(highWatermark, newEnd));

@@ -30,7 +30,7 @@ final class ReadRules {
         long offset = fetch.offset();
         int lastFetchedEpoch = fetch.lastFetchedEpoch();
         if (lastFetchedEpoch >= 0) {
-            EpochAndOffset found = log.epochs().endOffsetFor(lastFetchedEpoch, log.end());
+            EpochAndOffset found = log.epochs().endOffsetFor(lastFetchedEpoch, log.writtenEnd());
             if (found.isUndefined() || offset < log.logStart()) {
                 return outOfRange(log);
             }
@@ -38,7 +38,7 @@ final class ReadRules {
                 return new ReadVerdict.Diverges(found.epoch(), found.offset(), log.highWatermark(), log.logStart());
             }
         }
-        return offset < log.logStart() || offset > log.end() ? outOfRange(log) : null;
+        return offset < log.logStart() || offset > log.writtenEnd() ? outOfRange(log) : null;
     }
 
     private static ReadVerdict outOfRange(LogView log) {

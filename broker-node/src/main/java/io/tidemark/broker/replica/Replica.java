@@ -68,6 +68,10 @@ public final class Replica {
             }
         } else if (event instanceof ReplicaEvent.Written written) {
             written(written.end(), now, effects);
+        } else if (event instanceof ReplicaEvent.Unsynced unsynced) {
+            if (leading != null) {
+                leading.offer(unsynced.end(), effects);
+            }
         } else if (event instanceof ReplicaEvent.FetchAnswered answer) {
             if (following != null) {
                 following.fetchAnswered(answer, now, effects);
@@ -171,7 +175,7 @@ public final class Replica {
             return;
         }
         PartitionState before = state;
-        boolean newEpoch = state == null || newer.leaderEpoch() > state.leaderEpoch();
+        boolean newEpoch = beginsEpoch(newer);
         Check.that(
                 state == null || newer.leaderEpoch() >= state.leaderEpoch(),
                 "leader epochs do not decrease (I6): %s after %s",
@@ -273,6 +277,11 @@ public final class Replica {
     }
 
     // ---- questions ----
+
+    /** True if this metadata begins a leader epoch: all staged records must count before it is applied (B16). */
+    public boolean beginsEpoch(PartitionState newer) {
+        return state == null || newer.leaderEpoch() > state.leaderEpoch();
+    }
 
     /**
      * Answers a fetch (R4.3). A follower's fetch also reports the follower's position. What follows from that, such as

@@ -32,8 +32,11 @@ public sealed interface ReplicaEvent {
     record ProduceRequested(long token, short acks, long deadlineMs, int offsets, ProducerVerdict verdict)
             implements ReplicaEvent {}
 
-    /** All writes staged so far have returned; the log end offset is {@code end} (B22). */
+    /** The records below {@code end} count: they are written (B22), and synced if the topic asks for that (B16). */
     record Written(long end) implements ReplicaEvent {}
+
+    /** The records below {@code end} are written and wait for a sync. Followers may fetch them already (B16). */
+    record Unsynced(long end) implements ReplicaEvent {}
 
     /**
      * A client deletes all records below {@code offset} (DeleteRecords, R3.26).

@@ -22,6 +22,7 @@ import java.util.Map;
  *   N     changes of the min ISR, to any other value
  *   K     truncations of the log of a stopped broker, to any end that its own checkpoints contradict
  *   O     copies of the directory of a stopped broker; a copy may replace the directory whenever the broker is stopped
+ *   fsync 1 if only synced records count: a power loss then takes only the others, and the broker keeps its seat
  *   level metadata level of the cluster; below 2 an older copy is taken for the directory itself
  *   D     ISR changes that are executed twice; must be 0 for the invariants to hold (B9 relies on at most once)
  * </pre>
@@ -52,6 +53,7 @@ record Bounds(Map<String, Integer> values, List<Integer> isr) {
         values.put("N", 0);
         values.put("K", 0);
         values.put("O", 0);
+        values.put("fsync", 0);
         values.put("level", MetadataLevel.LATEST);
         return values;
     }

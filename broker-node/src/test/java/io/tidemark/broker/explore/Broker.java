@@ -34,6 +34,7 @@ final class Broker {
     final int id;
     final long epoch;
     private final Images images;
+    private final boolean synced;
     private final Replica replica;
     private final List<Integer> records;
     private EpochHistory epochs;
@@ -53,6 +54,7 @@ final class Broker {
     Broker(Images images, Input.Start start) {
         this.images = images;
         this.id = start.id();
+        this.synced = start.synced();
         this.epoch = start.epoch();
         this.records = new ArrayList<>(start.log().records());
         this.epochs = start.log().epochs();
@@ -80,6 +82,9 @@ final class Broker {
     private void take(Input input) {
         if (input instanceof Input.Learn learn) {
             for (ReplicaEvent event : images.news(image, learn.image(), id)) {
+                if (event instanceof ReplicaEvent.MetadataChanged changed && replica.beginsEpoch(changed.state())) {
+                    sync();
+                }
                 step(event);
             }
             image = learn.image();
@@ -89,6 +94,8 @@ final class Broker {
             receive(answer);
         } else if (input instanceof Input.Append) {
             step(new ReplicaEvent.ProduceRequested(token++, (short) 1, Long.MAX_VALUE, 1, ProducerVerdict.FRESH));
+        } else if (input instanceof Input.Sync) {
+            sync();
         } else if (input instanceof Input.Tick) {
             step(new ReplicaEvent.Tick());
         } else if (input instanceof Input.Lapse) {
@@ -145,6 +152,14 @@ final class Broker {
         for (Effect effect : wanted.list()) {
             obey(effect);
         }
+        if (!synced) {
+            sync();
+        } else if (wanted.list().stream().anyMatch(Effect.Stage.class::isInstance)) {
+            step(new ReplicaEvent.Unsynced(replica.stagedEnd()));
+        }
+    }
+
+    private void sync() {
         if (replica.stagedEnd() > replica.logEnd()) {
             step(new ReplicaEvent.Written(replica.stagedEnd()));
         }

@@ -22,6 +22,7 @@ final class Brokers {
     /**
      * The visible part of a broker's state.
      *
+     * @param counted the end of the records that count; the others wait for a sync
      * @param ask the input that the broker's next fetch is for its leader, -1 if it does not fetch
      * @param image number of the last image applied
      */
@@ -31,6 +32,7 @@ final class Brokers {
             boolean leads,
             int leaderEpoch,
             long mark,
+            int counted,
             RecordLog log,
             int image,
             int ask,
@@ -157,6 +159,7 @@ final class Brokers {
                 replica.leads(),
                 replica.state() == null ? -1 : replica.state().leaderEpoch(),
                 replica.highWatermark(),
+                (int) replica.logEnd(),
                 broker.log(),
                 broker.image(),
                 ask,

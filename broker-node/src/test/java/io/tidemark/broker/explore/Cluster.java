@@ -43,9 +43,11 @@ final class Cluster {
     private final int append;
     private final int tick;
     private final int lapse;
+    private final boolean synced;
 
     Cluster(Bounds bounds) {
         this.bounds = bounds;
+        this.synced = bounds.get("fsync") == 1;
         for (int i = 0; i < limits.length; i++) {
             limits[i] = bounds.get(Bounds.BUDGETS.get(i));
         }
@@ -63,7 +65,7 @@ final class Cluster {
         draft.exposed = exposed.of(Exposed.NOTHING);
         for (int id = 1; id <= BROKERS; id++) {
             long epoch = images.broker(images.first, id).epoch();
-            start(draft, id, new Input.Start(id, epoch, RecordLog.EMPTY, 0));
+            start(draft, id, new Input.Start(id, epoch, RecordLog.EMPTY, 0, synced));
         }
         settle(draft);
         return draft.pack();
@@ -129,6 +131,9 @@ final class Cluster {
                 moves.accept(Move.of(Move.Kind.FETCH_LATE, id, 0));
             }
         }
+        if (face.counted() < face.log().end()) {
+            moves.accept(Move.of(Move.Kind.SYNC, id, 0));
+        }
         if (face.leads()) {
             if (left(state, APPENDS)) {
                 moves.accept(Move.of(Move.Kind.APPEND, id, 0));
@@ -142,7 +147,8 @@ final class Cluster {
 
     private void losses(Draft state, int id, IntConsumer moves) {
         if (left(state, POWER_LOSSES)) {
-            for (int end = 0; end <= brokers.face(state.broker(id)).log().end(); end++) {
+            Brokers.Face face = brokers.face(state.broker(id));
+            for (int end = synced ? face.counted() : 0; end <= face.log().end(); end++) {
                 moves.accept(Move.of(Move.Kind.POWER_LOSS, id, end));
             }
         }
@@ -222,9 +228,12 @@ final class Cluster {
             case FETCH_LATE -> fetchLate(state, what);
             case FETCH_ARRIVES -> arrives(state, what);
             case APPEND -> spent(state, APPENDS) && step(state, what, append);
+            case SYNC -> step(state, what, brokers.input(new Input.Sync()));
             case TICK -> step(state, what, tick);
             case LAPSE -> spent(state, LAPSES) && step(state, what, lapse);
-            case POWER_LOSS -> spent(state, POWER_LOSSES) && end(state, what, Move.more(move), Down.Evidence.NONE);
+            case POWER_LOSS ->
+                spent(state, POWER_LOSSES)
+                        && end(state, what, Move.more(move), synced ? Down.Evidence.SAME_BOOT : Down.Evidence.NONE);
             case CRASH -> spent(state, CRASHES) && crash(state, what);
             case STOP -> spent(state, STOPS) && stop(state, what);
             case CUT -> {
@@ -352,7 +361,7 @@ final class Cluster {
                 state,
                 id,
                 new Input.Start(
-                        id, epoch, down.log(), Math.min(down.mark(), down.log().end())));
+                        id, epoch, down.log(), Math.min(down.mark(), down.log().end()), synced));
         return true;
     }
 

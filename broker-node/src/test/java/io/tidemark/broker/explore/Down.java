@@ -18,7 +18,7 @@ record Down(int id, long epoch, RecordLog log, long mark, Evidence evidence, boo
     enum Evidence {
         /** The marker of a clean shutdown. */
         STOPPED,
-        /** The kernel's boot is the same, and recovery cut nothing. */
+        /** The kernel's boot is the same, or only synced records counted; and recovery cut none of those. */
         SAME_BOOT,
         NONE
     }

@@ -15,6 +15,7 @@ final class Move {
         /** A delayed fetch arrives; its answer is lost. */
         FETCH_ARRIVES,
         APPEND,
+        SYNC,
         TICK,
         LAPSE,
         /** A broker loses power and keeps a number of records. */

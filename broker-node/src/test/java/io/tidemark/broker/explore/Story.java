@@ -44,7 +44,7 @@ final class Story {
         line("# " + outcome.breach());
         line("# Found by exploration with " + bounds);
         line("");
-        line("cluster brokers=[1,2,3] lag=" + Broker.LAG_MS);
+        line("cluster brokers=[1,2,3] lag=" + Broker.LAG_MS + (bounds.get("fsync") == 1 ? " fsync=true" : ""));
         line("topic replicas=[1,2,3] min=" + bounds.get("min") + " isr=" + list(bounds.isr()));
         line("learn all");
         int[] state = cluster.first();
@@ -103,6 +103,7 @@ final class Story {
             }
             case FETCH_ARRIVES -> line("serve " + taken(before, what));
             case APPEND -> line("append " + what + " count=1");
+            case SYNC -> line("sync " + what);
             case TICK -> line("pass 1  # deadlines of " + what);
             case LAPSE -> line("pass " + (Broker.LAG_MS + 1) + "  # for " + what);
             case POWER_LOSS -> {

@@ -62,12 +62,12 @@ final class BrokerProcess {
         this.previousEpoch = directory.cleanBrokerEpoch().orElse(-1);
         directory.startLoading();
         for (DataDirectory.FoundLog found : directory.logs()) {
-            OpenedLog opened = directory.openLog(found, LogSettings.DEFAULTS);
+            OpenedLog opened = directory.openLog(found, LogSettings.DEFAULTS.withSynced(cluster.synced));
             reports.add(opened.report(machine.id, found.id()));
             copies.put(found.id().partition(), new Copy(cluster, this, found.id(), opened));
         }
-        directory.allLogsOpened();
-        this.nothingLost = directory.nothingLost(false);
+        directory.allLogsOpened(cluster.synced);
+        this.nothingLost = directory.nothingLost(cluster.synced);
         this.doubted = directory.state().doubted();
     }
 
@@ -98,7 +98,10 @@ final class BrokerProcess {
     /** The result of recovery, as scenarios show it. */
     String found() {
         return (previousEpoch >= 0 ? "stopped in order as " + previousEpoch : "did not stop in order")
-                + (nothingLost ? ", same boot" + (doubted.isEmpty() ? " and nothing cut" : "") : "")
+                + (nothingLost
+                        ? (cluster.synced ? ", all synced" : ", same boot")
+                                + (doubted.isEmpty() ? " and nothing cut" : "")
+                        : "")
                 + (doubted.isEmpty() ? "" : ", records missing in " + doubted);
     }
 
@@ -113,7 +116,7 @@ final class BrokerProcess {
                 endpoints(machine.id),
                 "",
                 previousEpoch,
-                directory.evidence(false),
+                directory.evidence(cluster.synced),
                 nothingLost,
                 MetadataLevel.OLDEST,
                 MetadataLevel.LATEST,
@@ -130,7 +133,7 @@ final class BrokerProcess {
     }
 
     void registered(long epoch) throws IOException {
-        directory.judged(epoch, false);
+        directory.judged(epoch, cluster.synced);
         brokerEpoch = epoch;
     }
 
@@ -191,8 +194,11 @@ final class BrokerProcess {
         int partition = state.id().partition();
         if (!copies.containsKey(partition)) {
             LogName name = Cluster.nameOf(partition);
-            OpenedLog created = directory.createLog(name, state.id(), LogSettings.DEFAULTS);
+            OpenedLog created = directory.createLog(name, state.id(), LogSettings.DEFAULTS.withSynced(cluster.synced));
             copies.put(partition, new Copy(cluster, this, state.id(), created));
+        }
+        if (cluster.synced && copy(partition).replica().beginsEpoch(state)) {
+            copy(partition).sync();
         }
         copies.get(partition).step(new ReplicaEvent.MetadataChanged(state, viewOf(state, in), in.index()));
     }

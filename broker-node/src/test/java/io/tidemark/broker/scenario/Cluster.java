@@ -26,6 +26,9 @@ final class Cluster {
     private long lastToken;
     private int lastSession;
 
+    /** True for {@code log.durability=fsync}: records count only after the verb {@code sync}. */
+    boolean synced;
+
     static PartitionId partition(int number) {
         return new PartitionId(TOPIC, number);
     }

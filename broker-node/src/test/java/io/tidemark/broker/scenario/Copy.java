@@ -105,7 +105,7 @@ final class Copy {
         Check.that(
                 replica.logStart() <= replica.highWatermark()
                         && replica.highWatermark() <= replica.logEnd()
-                        && replica.logEnd() == log.logEndOffset()
+                        && replica.logEnd() == (cluster.synced ? log.recoveryPoint() : log.logEndOffset())
                         && replica.stagedEnd() == log.stagedEndOffset(),
                 "log start <= mark <= end, and the replica knows its log (R1.4)");
         Check.that(
@@ -116,7 +116,8 @@ final class Copy {
     /** Writes the staged records and reports it to the replica. */
     void write() throws IOException {
         if (log.stagedEndOffset() > log.logEndOffset()) {
-            step(new ReplicaEvent.Written(log.write()));
+            long end = log.write();
+            step(cluster.synced ? new ReplicaEvent.Unsynced(end) : new ReplicaEvent.Written(end));
         }
     }
 
@@ -274,6 +275,9 @@ final class Copy {
         task.run();
         log.completed(task);
         process.storePoints();
+        if (cluster.synced) {
+            step(new ReplicaEvent.Written(log.recoveryPoint()));
+        }
     }
 
     void show() {

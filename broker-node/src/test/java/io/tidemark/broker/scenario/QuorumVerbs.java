@@ -33,6 +33,7 @@ final class QuorumVerbs {
 
     void cluster(Command command) {
         cluster.limits(command.number("lag", 30_000), command.number("lease", -1));
+        cluster.synced = command.option("fsync", "false").equals("true");
         command.required("brokers");
         List<Integer> fenced = command.listOption("fenced", List.of());
         Quorum quorum = cluster.quorum();
@@ -45,7 +46,7 @@ final class QuorumVerbs {
         });
     }
 
-    private static MetadataRecord registered(int id, boolean fenced) {
+    private MetadataRecord registered(int id, boolean fenced) {
         return new MetadataRecord.BrokerRegistered(
                 id,
                 MetadataRecord.BrokerRegistered.THIS_INDEX,
@@ -53,7 +54,8 @@ final class QuorumVerbs {
                 BrokerProcess.directories(id),
                 BrokerProcess.endpoints(id),
                 "",
-                Machine.bootEvidence(id, 1) + " since " + Machine.incarnation(id, 1),
+                (cluster.synced ? QuorumCommand.RegisterBroker.SYNCED : Machine.bootEvidence(id, 1)) + " since "
+                        + Machine.incarnation(id, 1),
                 MetadataLevel.OLDEST,
                 MetadataLevel.LATEST,
                 fenced);
