@@ -1,5 +1,7 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.scrub.ReadErrors;
+import io.tidemark.broker.traffic.ReplicationQuotas;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.controllers.AlterPartitionSender;
@@ -162,11 +164,9 @@ public final class Broker {
         AlterPartitionSender alter =
                 new AlterPartitionSender(config.nodeId(), () -> brokerEpoch, link, threads.isrChanges()::execute);
         return new PartitionPorts(
-                threads.blocking(),
-                threads.readers(),
+                threads.blocking(), threads.syncs(), threads.readers(),
                 alter,
-                new LogStore(storage.directory(), node.path(), room, this::directoryFailed),
-                failures);
+                new LogStore(storage.directory(), node.path(), room, this::directoryFailed), failures, new ReplicationQuotas(), new ReadErrors());
     }
 
     /**

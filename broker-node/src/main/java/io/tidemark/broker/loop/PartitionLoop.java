@@ -1,5 +1,6 @@
 package io.tidemark.broker.loop;
 
+import java.util.concurrent.Executor;
 import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.log.OpenedLog;
 import io.tidemark.broker.log.Removal;
@@ -37,7 +38,8 @@ import org.slf4j.LoggerFactory;
  *   2. runs the timers that are due
  *   3. writes all batches staged since the last turn, with one gathering write per partition
  *   4. runs the tasks of {@link #atTurnEnd}: waiting fetches are answered; back to step 3 if they staged something
- *   5. lets the followers send their next fetches
+ *   5. starts the syncs of all these writes, so that they can share one commit of the file system
+ *   6. lets the followers send their next fetches
  * </pre>
  *
  * So everything that arrives within one turn shares a write, a wake-up of each reader and a fetch. Requests do not wait
@@ -107,7 +109,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     private final PriorityQueue<Due> timers = new PriorityQueue<>();
     private final Set<Turn> staged = new LinkedHashSet<>();
-    private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();private final ArrayDeque<Runnable> dueSyncs = new ArrayDeque<>(); private final Executor syncs = dueSyncs::add;
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
     private final Tally tally = new Tally();
@@ -182,7 +184,9 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         return ports;
     }
 
-    @Override
+    @Override public Executor syncs() { return syncs; }
+
+@Override
     public Fetchers fetchers() {
         return fetchers;
     }
@@ -381,8 +385,8 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
             writeStaged();
             runTurnEnd();
         } while (!staged.isEmpty());
-        fetchers.endOfTurn(now);
-        if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty()) {
+        while (!dueSyncs.isEmpty()) { ports.syncs().execute(dueSyncs.remove()); }fetchers.endOfTurn(now);
+        if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty() || !dueSyncs.isEmpty()) {
             waker.wake();
         }
     }

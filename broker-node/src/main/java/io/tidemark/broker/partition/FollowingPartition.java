@@ -51,7 +51,10 @@ public final class FollowingPartition {
                 : partition.replica().fetchDeadlineMs(partition.loop().now());
     }
 
-    private boolean idle() {
+    /** True if the partition has no position only because its last records are being synced. */
+public boolean syncing() { return !idle() && partition.replica().fetchWaitsForSync(); }
+
+private boolean idle() {
         return partition.work().paused() || partition.work().stopped() || partition.replica() == null;
     }
 

@@ -64,7 +64,7 @@ final class LogWriter {
         return log != null && log.stagedEndOffset() > log.logEndOffset();
     }
 
-    /** One gathering write of all that is staged; returns how far appends count now, or null if no further (B22). */
+    /** One gathering write of all that is staged; returns the event for the replica, or null if nothing was written. */
     ReplicaEvent write() {
         if (!hasStaged()) {
             return null;
@@ -78,7 +78,7 @@ final class LogWriter {
         }
         releaseWritten();
         written = true;
-        return synced() ? null : new ReplicaEvent.Written(log.logEndOffset());
+        return synced() ? new ReplicaEvent.Unsynced(log.logEndOffset()) : new ReplicaEvent.Written(log.logEndOffset());
     }
 
     /** True if appends count only once they are synced. */
@@ -103,7 +103,7 @@ final class LogWriter {
     private void sync() {
         overdue = false;
         FlushTask task = partition.log().flushTask();
-        work.flush(task::run, problem -> flushed(task, problem));
+        work.flush(synced() ? partition.loop().syncs() : partition.loop().ports().blocking(), task::run, problem -> flushed(task, problem));
     }
 
     /** For topics that limit how long a write may wait for a sync. */

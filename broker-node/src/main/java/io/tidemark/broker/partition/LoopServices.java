@@ -1,5 +1,6 @@
 package io.tidemark.broker.partition;
 
+import java.util.concurrent.Executor;
 import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.traffic.Tally;
 import io.tidemark.model.MonoTime;
@@ -37,6 +38,9 @@ public interface LoopServices {
     void log(LogName partition, String text);
 
     PartitionPorts ports();
+
+/** Runs syncs that acknowledgements wait for. Those of one turn start together, after all its writes. */
+Executor syncs();
 
     Fetchers fetchers();
 

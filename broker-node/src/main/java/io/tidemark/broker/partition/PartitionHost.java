@@ -232,7 +232,7 @@ public final class PartitionHost {
         work.tell(event);
     }
 
-    /** Passes new metadata to the replica, once all records appended before it count for acknowledgements. */
+    /** Passes new metadata to the replica. A leader epoch begins once all records appended before it count. */
     public void metadata(ReplicaEvent.MetadataChanged changed, TopicSettings settings) {
         boolean first = metadata == null;
         metadata = changed;
@@ -245,7 +245,7 @@ public final class PartitionHost {
 
             @Override
             public ReplicaEvent run() {
-                return writer.allCounts(this) ? changed : null;
+                return !replica().beginsEpoch(changed.state()) || writer.allCounts(this) ? changed : null;
             }
         });
         if (first) {

@@ -10,11 +10,11 @@ import java.util.concurrent.Executor;
 /**
  * What all partitions of a broker share outside their loops.
  *
- * @param blocking runs syncs, and the blocking work that a partition pauses for
+ * @param blocking runs background syncs, and the blocking work that a partition pauses for
+ * @param syncs runs the syncs that acknowledgements wait for
  * @param readers runs disk reads during which the partition continues
  */
-public record PartitionPorts(
-        Executor blocking,
+public record PartitionPorts( Executor blocking, Executor syncs,
         Executor readers,
         AlterPartitionSender alter,
         LogStore logs,
@@ -23,6 +23,6 @@ public record PartitionPorts(
         ReadErrors readErrors) {
     public PartitionPorts(
             Executor blocking, Executor readers, AlterPartitionSender alter, LogStore logs, FailedPartitions failures) {
-        this(blocking, readers, alter, logs, failures, new ReplicationQuotas(), new ReadErrors());
+        this(blocking, blocking, readers, alter, logs, failures, new ReplicationQuotas(), new ReadErrors());
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.peer;
 
+import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.partition.FollowingPartition;
@@ -51,6 +52,9 @@ final class LeaderFetch {
     private static final long FIRST_BACKOFF_MS = 20;
     private static final long MAX_BACKOFF_MS = 500;
 
+/** The longest time for which a sync may delay the fetches of other partitions. */
+private static final long SYNC_PATIENCE_MS = Integer.getInteger("x.patience", 5);
+
     private final int leader;
     private final PartitionLoop loop;
     private final Function<Endpoint, PeerLink> links;
@@ -69,6 +73,14 @@ final class LeaderFetch {
     private long backoffMs = FIRST_BACKOFF_MS;
     private long notBeforeMs = Long.MIN_VALUE;
     private boolean reachable = true;
+
+/** Until this moment the next request may wait for a sync; monotonic milliseconds. */
+private long syncPatienceEndsMs = Long.MIN_VALUE;
+
+/** Ends that wait; null while no request waits. */
+private LoopServices.Timer syncTimer;
+
+
     private long requests;
     private long bytes;
 
@@ -126,7 +138,12 @@ final class LeaderFetch {
         if (closed || nowMs < notBeforeMs || inFlight > 0 && !secondIsDue()) {
             return;
         }
-        if (session.epoch() == 0) {
+        if (inFlight == 0 && nowMs < syncPatienceEndsMs && anySyncing() && !anyNewPosition()) {
+// A request now would only take these partitions out of the session, and a second one would bring them back.
+if (syncTimer == null) { syncTimer = loop.at(syncPatienceEndsMs, () -> {}); }
+return; }
+if (syncTimer != null) { syncTimer.cancel(); syncTimer = null; }
+if (session.epoch() == 0) {
             session.startOver();
             moved.addAll(partitions.values());
         }
@@ -159,9 +176,11 @@ final class LeaderFetch {
     }
 
     private boolean secondIsDue() {
-        if (inFlight > 1 || !session.established()) {
-            return false;
-        }
+        return inFlight == 1 && session.established() && anyNewPosition(); }
+
+private boolean anySyncing() { for (FollowingPartition partition : moved) { if (partition.syncing()) { return true; } } return false; }
+
+private boolean anyNewPosition() {
         for (FollowingPartition partition : moved) {
             FetchPosition position = partition.position();
             if (position != null && position.leader() == leader && !session.knows(partition.id(), position)) {
@@ -279,7 +298,7 @@ final class LeaderFetch {
                     deliver(new PartitionId(topicId, row.partitionIndex()), row, response);
                 }
             }
-            session.answered(body.sessionId());
+            syncPatienceEndsMs = loop.now().ms() + SYNC_PATIENCE_MS;session.answered(body.sessionId());
         }
 
         @Override

@@ -331,7 +331,10 @@ public final class Replica {
         return following == null || damage.leaving() ? null : following.position(now.ms());
     }
 
-    /** R4.23: true if this replica follows outside the ISR, so that its fetches may be throttled. */
+    /** True if this replica follows, and can fetch again as soon as the records of its last fetch count (B16). */
+public boolean fetchWaitsForSync() { return following != null && log.end() < log.stagedEnd(); }
+
+/** R4.23: true if this replica follows outside the ISR, so that its fetches may be throttled. */
     public boolean fetchMayWait() {
         return following != null && !state.isr().contains(settings.self());
     }

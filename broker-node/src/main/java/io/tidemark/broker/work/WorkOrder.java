@@ -275,7 +275,7 @@ public final class WorkOrder {
      * paused, resumes with {@code then}.
      */
     public Runnable elsewhere(Blocking work, Next then) {
-        return () -> beside(work, problem -> resume(problem, then));
+        return () -> beside(blocking, work, problem -> resume(problem, then));
     }
 
     /**
@@ -283,23 +283,22 @@ public final class WorkOrder {
      * what it has thrown, or null.
      */
     public void last(Blocking work, Consumer<Throwable> then) {
-        onceFlushed(() -> beside(work, then));
+        onceFlushed(() -> beside(blocking, work, then));
     }
 
-    private void beside(Blocking work, Consumer<Throwable> then) {
-        blocking.execute(() -> {
+    private void beside(Executor threads, Blocking work, Consumer<Throwable> then) { threads.execute(() -> {
             Throwable problem = problemOf(work);
             loop.execute(() -> then.accept(problem));
         });
     }
 
     /**
-     * Runs {@code sync} on another thread while the partition continues. {@code then} receives what it has thrown, or
+     * Runs {@code sync} on one of these threads while the partition continues. {@code then} receives what it has thrown, or
      * null. One flush at a time.
      */
-    public void flush(Blocking sync, Consumer<Throwable> then) {
+    public void flush(Executor threads, Blocking sync, Consumer<Throwable> then) {
         flushing = true;
-        beside(sync, problem -> {
+        beside(threads, sync, problem -> {
             flushing = false;
             endedBeside(problem, then);
         });
@@ -308,7 +307,7 @@ public final class WorkOrder {
     /** Like {@link #flush}, for the replacement of sealed segments (G1.50). One swap at a time; a flush may run too. */
     public void swap(Blocking swap, Consumer<Throwable> then) {
         swapping = true;
-        beside(swap, problem -> {
+        beside(blocking, swap, problem -> {
             swapping = false;
 
             endedBeside(problem, then);

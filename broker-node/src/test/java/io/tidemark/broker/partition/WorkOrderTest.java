@@ -74,7 +74,7 @@ class WorkOrderTest {
 
     @Test
     void blockingWorkStartsEvenIfTheSyncBeforeItFails() {
-        work.flush(() -> {}, problem -> {
+        work.flush(Runnable::run, () -> {}, problem -> {
             throw new IllegalStateException("a broken rule");
         });
         work.pause(() -> heard.add("elsewhere"), () -> null);
@@ -85,8 +85,8 @@ class WorkOrderTest {
 
     @Test
     void blockingWorkWaitsForTheFlushThatIsInProgressWhenItIsAdded() {
-        work.flush(() -> {}, problem -> {
-            work.flush(() -> heard.add("second flush"), second -> heard.add("second is done"));
+        work.flush(Runnable::run, () -> {}, problem -> {
+            work.flush(Runnable::run, () -> heard.add("second flush"), second -> heard.add("second is done"));
             work.pause(() -> heard.add("elsewhere"), () -> null);
         });
         turn();
