@@ -11,7 +11,8 @@
 #   --seed N      runs this seed; prints its trace if a check fails
 #   --count N     number of seeds (100)
 #   --minutes M   runs seeds for M minutes
-#   --from N      the first seed (1); from 1000000000 on, the topics are compacted; from 2000000000 on, bits flip
+#   --from N      the first seed (1); from 1000000000 on, the topics are compacted; from 2000000000 on, bits flip;
+#                 from 3000000000 on, machines become slow instead
 #   --each        prints a line for each seed
 #   --events N    events to show of a failed seed's trace (60)
 #   --no-build    uses the classes of the last build

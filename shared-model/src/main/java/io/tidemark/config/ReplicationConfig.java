@@ -4,6 +4,7 @@ package io.tidemark.config;
  * Settings for the fetches of followers, and for their removal from the ISR.
  *
  * @param lagTimeMaxMs time after which a follower that has not caught up leaves the ISR (B7)
+ * @param slowTimeMinMs least time for which one replica may hold back the others before it counts as slow; 0 for never
  * @param fetchWaitMaxMs longest time that a follower's fetch waits at the leader; at most half of {@code lagTimeMaxMs}
  * @param fetchMinBytes bytes for which a follower's fetch waits
  * @param fetchMaxBytes limit of a response for each partition; one batch is always sent
@@ -12,7 +13,7 @@ package io.tidemark.config;
  * @param highWatermarkCheckpointIntervalMs interval at which high watermarks are written to disk (R3.15)
  */
 public record ReplicationConfig(
-        long lagTimeMaxMs,
+        long lagTimeMaxMs,long slowTimeMinMs,
         int fetchWaitMaxMs,
         int fetchMinBytes,
         int fetchMaxBytes,
@@ -28,8 +29,7 @@ public record ReplicationConfig(
                     + lag + ", or idle followers would leave the ISR");
         }
         return new ReplicationConfig(
-                lag,
-                wait,
+                lag, reader.number("replica.slow.time.min.ms"), wait,
                 reader.integer("replica.fetch.min.bytes"),
                 reader.integer("replica.fetch.max.bytes"),
                 reader.integer("replica.fetch.response.max.bytes"),

@@ -162,7 +162,7 @@ public final class Broker {
 
     private PartitionPorts ports() {
         AlterPartitionSender alter =
-                new AlterPartitionSender(config.nodeId(), () -> brokerEpoch, link, threads.isrChanges()::execute);
+                new AlterPartitionSender(config.nodeId(), () -> brokerEpoch, () -> image().level(), link, threads.isrChanges()::execute);
         return new PartitionPorts(
                 threads.blocking(), threads.syncs(), threads.readers(),
                 alter,

@@ -1,5 +1,7 @@
 package io.tidemark.broker.controllers;
 
+import io.tidemark.model.metadata.MetadataLevel;
+import java.util.function.IntSupplier;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -27,7 +29,7 @@ public final class AlterPartitionSender {
 
     private final int brokerId;
     private final LongSupplier brokerEpoch;
-    private final QuorumPort quorum;
+    private final QuorumPort quorum;private final IntSupplier level;
     /**
      * Runs the task that builds the commands. It must not run on a partition loop, so that proposals of all loops come
      * together in the meantime.
@@ -37,7 +39,10 @@ public final class AlterPartitionSender {
     private final ConcurrentLinkedQueue<Pending> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
-    public AlterPartitionSender(int brokerId, LongSupplier brokerEpoch, QuorumPort quorum, Consumer<Runnable> gather) {
+    /** Creates a sender for a cluster at the latest metadata level. */
+public AlterPartitionSender(int brokerId, LongSupplier brokerEpoch, QuorumPort quorum, Consumer<Runnable> gather) { this(brokerId, brokerEpoch, () -> MetadataLevel.LATEST, quorum, gather); }
+
+public AlterPartitionSender(int brokerId, LongSupplier brokerEpoch, IntSupplier level, QuorumPort quorum, Consumer<Runnable> gather) { this.level = level;
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
         this.quorum = quorum;
@@ -73,7 +78,7 @@ public final class AlterPartitionSender {
 
     private void submit(List<Pending> batch) {
         List<QuorumCommand.IsrProposal> proposals = new ArrayList<>(batch.size());
-        batch.forEach(pending -> proposals.add(pending.request()));
+        batch.forEach(pending -> proposals.add(pending.request().at(level.getAsInt())));
         quorum.attempt(new QuorumCommand.AlterPartition(brokerId, brokerEpoch.getAsLong(), proposals))
                 .whenComplete((answer, failure) -> {
                     for (int i = 0; i < batch.size(); i++) {

@@ -68,15 +68,22 @@ public record Explanation(
             boolean servesClients,
             Mark mark,
             List<Follower> followers,
-            Pending pending,
-            Refusal refusal) {
-        public Leadership {
+            Pending pending, Refusal refusal, List<Slow> slow) { public Leadership { slow = List.copyOf(slow);
             committedIsr = List.copyOf(committedIsr);
             followers = List.copyOf(followers);
         }
     }
 
-    /** The reason why the high watermark does not rise. */
+    /**
+ * A replica that its leader keeps out of the ISR (B24).
+ *
+ * @param ageMs time since it was found slow
+ * @param keptUpMs time since it was last late
+ * @param probationMs time for which it must keep up before it returns
+ */
+public record Slow(int broker, String reason, long ageMs, long keptUpMs, long probationMs) {}
+
+/** The reason why the high watermark does not rise. */
     public enum Hold {
         /** No reason: all written records are below it. */
         NOTHING,
@@ -107,7 +114,9 @@ public record Explanation(
     public enum Absence {
         /** It is in the ISR. */
         NONE,
-        /** No broker of that id is registered. */
+        /** It was slow, and has not kept up for long enough since (B24). */
+SLOW,
+/** No broker of that id is registered. */
         NOT_REGISTERED,
         /** Its broker is fenced or shutting down (R2.12). */
         NOT_ACTIVE,
@@ -159,6 +168,8 @@ public record Explanation(
     public enum Change {
         EXPAND,
         SHRINK,
+/** Asks for another leader (B25). */
+HAND_OVER,
         /** Reports an upper bound of the high watermark below the min ISR (B1). */
         REPORT,
         /** Proposes the committed ISR again, so that an unanswered attempt becomes void (B9). */

@@ -9,6 +9,8 @@ import java.util.List;
  *   Committed     --joiner is caught up--------------&gt; PendingExpand   (R2.11-R2.14)
  *   Committed     --member lags----------------------&gt; PendingShrink   (R2.17, R2.18)
  *   Committed     --below min ISR, floor unknown-----&gt; Reporting       (B1, rule 4)
+ *   Committed     --member is slow-------------------&gt; PendingShrink   (B24)
+ *   Committed     --leader is slow-------------------&gt; HandingOver     (B25)
  *   Pending*      --accepted and applied-------------&gt; Committed, new  (R2.31, B3)
  *   Pending*      --refused, every attempt answered--&gt; Committed, old  (R2.33, B9)
  *   PendingExpand --refused, an attempt is unknown---&gt; Cancelling      (B9, B19)
@@ -58,7 +60,10 @@ sealed interface IsrState {
 
     record PendingShrink(List<Integer> isr, List<Integer> leavers, Proposal proposal) implements IsrState {}
 
-    /** Proposes the committed ISR unchanged, to report an upper bound of the high watermark. */
+    /** Asks the controllers to make another member the leader. This one leads as before until they have. */
+record HandingOver(List<Integer> isr, Proposal proposal) implements IsrState {}
+
+/** Proposes the committed ISR unchanged, to report an upper bound of the high watermark. */
     record Reporting(List<Integer> isr, Proposal proposal) implements IsrState {}
 
     /**

@@ -19,7 +19,7 @@ import java.util.Map;
  *   written, not yet synced   followers notified
  *   log start stored          deletions
  *   fetch of a follower       its progress, deletions, joiners, high watermark, answer
- *   tick                      timeouts, shrink, resend, high watermark, joiners, report
+ *   tick                      timeouts, slow replicas, shrink, hand-over, resend, high watermark, joiners, report
  *   leadership ends           waiting requests fail
  * </pre>
  *
@@ -34,7 +34,7 @@ final class Leading {
     private final LeaderAppends appends;
     private final LeaderHighWatermark mark;
     private final RecordDeletions deletions;
-    private final IsrProposals proposals;
+    private final IsrProposals proposals;private final SlowWatch watch;
 
     private Leading(LeaderState leader, Watchers watchers, long index, long nowMs) {
         this.leader = leader;
@@ -45,7 +45,7 @@ final class Leading {
         this.appends = new LeaderAppends(leader, lease);
         this.deletions = new RecordDeletions(leader, lease, watchers);
         this.mark = new LeaderHighWatermark(leader, watchers, appends, nowMs);
-        this.proposals = new IsrProposals(leader, mark, index);
+        this.proposals = new IsrProposals(leader, mark, index);this.watch = new SlowWatch(leader, nowMs);
     }
 
     /**
@@ -80,7 +80,13 @@ final class Leading {
         return leading;
     }
 
-    IsrState isr() {
+    /** B25: a leader that has left the ISR although its broker is in service must keep up for a while before it returns. */
+void succeeds(int former, long nowMs) {
+if (leader.settings().slowTimeMinMs() > 0 && !leader.isr().inMaximalIsr(former) && leader.foundSlow(former, "it has given up the leadership", nowMs)) { leader.slow().inTime(former); } }
+
+LeaderState state() { return leader; }
+
+IsrState isr() {
         return leader.isr();
     }
 
@@ -137,7 +143,8 @@ final class Leading {
     }
 
     /** Called when the ISR, the min ISR, or the state of a broker may have changed. */
-    private void isrMoved(long nowMs, Effects effects) {
+    private void isrMoved(long nowMs, Effects effects) {leader.slow().review(leader.partition(), leader.brokers(), nowMs); watch.membersChanged(nowMs);
+
         // Deletions no longer wait for a replica whose broker has gone (R3.26).
         deletions.answerReached(effects);
         // Advance the high watermark before looking for joiners: a member that has just left must not rejoin at the
@@ -154,8 +161,9 @@ final class Leading {
     }
 
     /** Lets the followers fetch up to {@code end}, so that they sync while this replica does (B16). */
-    void offer(long end, Effects effects) {
-        if (end > log.writtenEnd()) {
+void unsynced(long end, long nowMs, Effects effects) { offer(end, effects); watch.observe(nowMs); }
+
+private void offer(long end, Effects effects) {if (end > log.writtenEnd()) {
             for (FollowerProgress follower : leader.followers().values()) {
                 follower.leaderEndMoves(log.writtenEnd());
             }
@@ -168,7 +176,7 @@ final class Leading {
         appends.written(end, effects);
         offer(end, effects);
         mark.endMoves(nowMs);
-        log.written(end);
+        log.written(end);watch.observe(nowMs);
         mark.advance(nowMs, effects);
     }
 
@@ -197,7 +205,7 @@ final class Leading {
             follower.fetched(fetch.offset(), fetch.logStart(), log.writtenEnd(), nowMs, fetch.clock());
             deletions.answerReached(effects);
             proposals.proposeJoiners(nowMs, effects);
-            if (follower.end() != before) {
+            if (follower.end() != before) {watch.observe(nowMs); proposals.proposeHandOver(nowMs, effects);
                 mark.advance(nowMs, effects);
             }
         }
@@ -255,7 +263,7 @@ final class Leading {
         appends.expire(nowMs, effects);
         deletions.expire(nowMs, effects);
         proposals.wasLate(lateMs, nowMs);
-        proposals.proposeShrink(nowMs, effects);
+        watch.tick(lateMs, nowMs); leader.slow().review(leader.partition(), leader.brokers(), nowMs); proposals.proposeShrink(nowMs, effects); proposals.proposeHandOver(nowMs, effects);
         proposals.resend(nowMs, effects);
         // A replica that no longer keeps up stops holding back the high watermark, and a refused joiner may be proposed
         // again (O14, O21).
@@ -267,7 +275,7 @@ final class Leading {
     /** Earliest moment at which {@link #tick} has something to do; {@link Long#MAX_VALUE} if never. */
     long nextDeadlineMs(long nowMs) {
         long waiters = Math.min(appends.nextDeadlineMs(), deletions.nextDeadlineMs());
-        return Math.min(waiters, proposals.nextDeadlineMs(nowMs));
+        long slow = Math.min(watch.nextDeadlineMs(nowMs), leader.slow().nextDeadlineMs()); return Math.min(Math.min(waiters, slow), proposals.nextDeadlineMs(nowMs));
     }
 
     /**

@@ -70,7 +70,7 @@ public final class Replica {
             written(written.end(), now, effects);
         } else if (event instanceof ReplicaEvent.Unsynced unsynced) {
             if (leading != null) {
-                leading.offer(unsynced.end(), effects);
+                leading.unsynced(unsynced.end(), now, effects);
             }
         } else if (event instanceof ReplicaEvent.FetchAnswered answer) {
             if (following != null) {
@@ -184,7 +184,7 @@ public final class Replica {
         state = newer;
         appliedIndex = Math.max(appliedIndex, changed.index());
         if (newEpoch) {
-            newLeaderEpoch(changed, now, effects);
+            newLeaderEpoch(changed, now, effects);if (leading != null && before != null) { leading.succeeds(before.leader(), now); }
         } else if (leading != null) {
             leading.metadata(newer, changed.brokers(), changed.index(), now, effects);
         } else if (following != null) {

@@ -37,7 +37,10 @@ sealed interface Input {
     /** A sync of all written records returns. */
     record Sync() implements Input {}
 
-    /** A deadline may have passed. */
+    /** The leader finds this replica slow. */
+record Slow(int replica) implements Input {}
+
+/** A deadline may have passed. */
     record Tick() implements Input {}
 
     /** No follower fetches for longer than the lag limit. */

@@ -124,7 +124,8 @@ final class StateCode {
         if (object instanceof ReplicaSettings || object instanceof LeaderLease || object instanceof PartitionId) {
             return; // the same for all states of a broker
         }
-        if (kind.isHidden()) {
+        if (kind.getSimpleName().equals("SlowWatch")) { return; // turned off: the exploration itself chooses the slow replica
+}if (kind.isHidden()) {
             return; // a lambda of the core's; it holds its object and nothing else
         }
         Shape shape = shape(kind);

@@ -32,7 +32,7 @@ class EarlyWarningsTest {
                 0,
                 120,
                 100,
-                new Explanation.Leadership(0, List.of(1, 2), true, mark, List.of(follower), pending, null),
+                new Explanation.Leadership(0, List.of(1, 2), true, mark, List.of(follower), pending, null, List.of()),
                 null,
                 null);
     }

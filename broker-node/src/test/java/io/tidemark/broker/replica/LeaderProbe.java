@@ -33,7 +33,10 @@ public final class LeaderProbe {
         return fetches;
     }
 
-    /** The durable log start. */
+    /** Makes a leader find a replica slow, whatever its progress; the next tick acts on it. */
+public static void slow(Replica replica, int slow, long nowMs) { replica.leading().state().foundSlow(slow, "by order", nowMs); }
+
+/** The durable log start. */
     public static long storedLogStart(Replica replica) {
         return replica.storedLogStart();
     }
@@ -47,7 +50,7 @@ public final class LeaderProbe {
             return "pending shrink " + text(isr.isr()) + " - " + text(shrink.leavers());
         } else if (isr instanceof IsrState.Cancelling cancelling) {
             return "cancelling " + text(isr.isr()) + " + " + text(cancelling.joiners());
-        } else if (isr instanceof IsrState.Reporting) {
+        } else if (isr instanceof IsrState.HandingOver) { return "handing over " + text(isr.isr());} else if (isr instanceof IsrState.Reporting) {
             return "reporting " + text(isr.isr());
         }
         return isr == null ? "" : "committed " + text(isr.isr());

@@ -46,7 +46,7 @@ final class Node {
         ReplicaSettings usual = ReplicaSettings.defaults(id);
         this.settings = new ReplicaSettings(
                 id,
-                usual.lagTimeMaxMs(),
+                usual.lagTimeMaxMs(),usual.slowTimeMinMs(),
                 usual.alterRetryMs(),
                 usual.refusedRetryMs(),
                 usual.fetchBackoffMs(),

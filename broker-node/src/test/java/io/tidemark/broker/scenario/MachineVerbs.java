@@ -1,5 +1,7 @@
 package io.tidemark.broker.scenario;
 
+import io.tidemark.broker.replica.LeaderProbe;
+import io.tidemark.broker.replica.ReplicaEvent;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +56,9 @@ final class MachineVerbs {
         cluster.process(command.broker(0)).copy(command.integer("p", 0)).sync();
     }
 
-    void checkpoint(Command command) throws IOException {
+    void slow(Command command) { Copy leader = cluster.process(command.broker(0)).copy(0); LeaderProbe.slow(leader.replica(), command.broker(1), cluster.now()); leader.step(new ReplicaEvent.Tick()); }
+
+void checkpoint(Command command) throws IOException {
         cluster.process(command.broker(0)).storeMarks();
     }
 

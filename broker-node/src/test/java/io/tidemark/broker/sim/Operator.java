@@ -477,7 +477,7 @@ final class Operator {
         undo(100_000, 8_000_000, () -> others.forEach(other -> heal(id, other)));
     }
 
-    private void heal(int one, int other) {
+    void heal(int one, int other) {
         sim.network().heal(one, other);
         sim.network().heal(other, one);
     }

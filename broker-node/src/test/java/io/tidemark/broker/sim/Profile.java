@@ -99,7 +99,10 @@ record Profile(
         return profile;
     }
 
-    /** Returns the same profile without faults. */
+    /** Returns this profile with fewer faults, so that leaders have the time to learn what is usual. */
+Profile calmer(boolean synced) { return new Profile(brokers, partitions, minIsr, lagTimeMaxMs, log.withSynced(synced), slowestSyncMicros, producers, thinkMicros, 4 * faultMicros, loops, faults); }
+
+/** Returns the same profile without faults. */
     Profile quiet() {
         return quiet(log);
     }

@@ -66,7 +66,14 @@ final class Simulation {
     /** From this seed on, bits flip in cold segments. */
     static final long DECAY_FROM = 2_000_000_000;
 
-    int flips;
+    /** From this seed on, machines become slow instead, and leaders look for them; odd seeds acknowledge only synced records. */
+static final long SLOW_FROM = 3_000_000_000L;
+
+/** How often a slow follower has left an ISR, and how often a slow leader has. */
+int slowFollowers;
+
+int slowLeaders;
+int flips;
     /** The number of flips that no other replica could repair. */
     int flippedBack;
 
@@ -112,7 +119,7 @@ final class Simulation {
         this.seed = seed;
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
-        this.profile = change.apply(Profile.of(chance.fork(), compacts() || decays()));
+        Profile drawn = Profile.of(chance.fork(), compacts() || decays()); this.profile = change.apply(slows() ? drawn.calmer(seed % 2 == 1) : drawn);
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
         this.controllers = new Controllers(queue, trace, chance.fork(), checks);
@@ -139,12 +146,13 @@ final class Simulation {
     }
 
     boolean compacts() {
-        return decays() ? seed % 2 == 1 : seed >= COMPACTED_FROM;
+        return decays() ? seed % 2 == 1 : seed >= COMPACTED_FROM && !slows();
     }
 
     boolean decays() {
-        return seed >= DECAY_FROM;
-    }
+        return seed >= DECAY_FROM && !slows(); }
+
+boolean slows() { return seed >= SLOW_FROM; }
 
     boolean faultsGoOn() {
         return queue.now() < HEAL_AT;
@@ -244,7 +252,7 @@ final class Simulation {
             until(FAULTS_FROM + 5 * SECOND);
         }
         startClients(topic(), profile.producers());
-        operator.begin();
+        operator.begin();if (slows()) { new SlowMachines(this, chance.fork()).next(); }
         until(HEAL_AT);
         operator.heal();
         until(WRITE_UNTIL);

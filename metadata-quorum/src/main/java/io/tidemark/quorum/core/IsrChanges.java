@@ -97,8 +97,8 @@ final class IsrChanges {
                 .targetIsr(ids(proposal))
                 .recovering(proposal.recovering())
                 .mode(RecoveryStrategy.of(image, proposal.id()));
-        if (proposal.kind() != IsrProposal.Kind.CHANGE) {
-            change.targetIsr(state.isr()).recovering(state.recovering()).always();
+        int successor = successor(proposal, state);
+if (successor != PartitionState.NO_LEADER) { change = new PartitionChange(state, id -> id == successor).leavingIsr(Set.of(state.leader())); } else if (proposal.kind() != IsrProposal.Kind.CHANGE) { change.targetIsr(state.isr()).recovering(state.recovering()).always();
         } else if (alone) {
             change = new PartitionChange(state, id -> id != state.leader() && isThere(state, id));
         }
@@ -114,7 +114,7 @@ final class IsrChanges {
         }
         PartitionState after = state.with(record.get());
         changed.put(proposal.id(), after);
-        if (alone && after.leader() != state.leader()) {
+        if (successor != PartitionState.NO_LEADER) { isolated.add(proposal.id()); } else if (alone && after.leader() != state.leader()) {
             isolated.add(proposal.id());
             reasons.add(proposal.id() + ": leader " + state.leader() + " reaches no live member of the ISR; broker "
                     + after.leader() + " leads");
@@ -150,7 +150,13 @@ final class IsrChanges {
                 && !context.movedLately().test(state.id());
     }
 
-    private boolean isThere(PartitionState state, int id) {
+    /** B25: the member that takes over from a slow leader; none if too few would remain, or the leader has just changed. */
+private int successor(IsrProposal proposal, PartitionState state) {
+if (proposal.kind() != IsrProposal.Kind.HAND_OVER || state.reassigning() || context.movedLately().test(state.id())) { return PartitionState.NO_LEADER; }
+List<Integer> others = ids(proposal).stream().filter(id -> id != state.leader() && isThere(state, id)).toList();
+return others.size() < Math.max(2, state.minIsr()) ? PartitionState.NO_LEADER : others.get(0); }
+
+private boolean isThere(PartitionState state, int id) {
         return PartitionMoves.acceptable(image, context.outOfService(), state).test(id)
                 && context.sessionAlive().test(id);
     }
@@ -187,7 +193,7 @@ final class IsrChanges {
             return ErrorCode.INVALID_REQUEST;
         }
         if (proposal.kind() != IsrProposal.Kind.CHANGE) {
-            // A report or a cancel repeats the committed ISR. The leader need not know the epochs of its members.
+            // Any other kind repeats the committed ISR. The leader need not know the epochs of its members.
             return members.equals(new HashSet<>(state.isr())) ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST;
         }
         return eligible(proposal) ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA;

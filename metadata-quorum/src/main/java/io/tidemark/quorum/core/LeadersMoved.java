@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers the partitions that were taken from isolated leaders within the last minute, so that two brokers that
- * cannot reach each other do not pass a partition back and forth (B13). Only the active controller has this memory; the
+ * Remembers the partitions that were taken from isolated or slow leaders within the last minute, so that two brokers that
+ * cannot reach each other do not pass a partition back and forth (B13, B25). Only the active controller has this memory; the
  * next one starts without it.
  *
  * <p>Not thread-safe; its owner serializes the calls. Times are monotonic.

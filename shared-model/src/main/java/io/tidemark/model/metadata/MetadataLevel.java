@@ -10,7 +10,8 @@ package io.tidemark.model.metadata;
  * level   what nodes may write and send from this level on
  * 1       everything up to version 0.1
  * 2       levels of other features; the evidence of single logs and the last broker epoch in a registration;
- *         the controller's clock in answers to heartbeats; reports of replicas that are out of service or damaged
+ *         the controller's clock in answers to heartbeats; reports of replicas that are out of service or damaged;
+ *         hand-overs of slow leaders
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -38,7 +39,10 @@ public final class MetadataLevel {
     /** Commands with which brokers report replicas that are out of service or damaged. */
     public static final int OUT_OF_SERVICE = 2;
 
-    private MetadataLevel() {}
+    /** Proposals with which a slow leader asks for a successor. */
+public static final int HAND_OVER = 2;
+
+private MetadataLevel() {}
 
     /** Explains why this version cannot read metadata of that level; null if it can. */
     public static String problem(int level) {

@@ -226,7 +226,7 @@ public sealed interface QuorumCommand {
     record IsrMember(int brokerId, long brokerEpoch) {}
 
     /**
-     * @param kind a change, a floor report, or a cancellation. The last two keep the ISR and always increment PE
+     * @param kind all kinds but a change repeat the committed ISR, and always increment PE
      *     (R7.53)
      * @param floor what the leader knows of the exposed records, NONE if nothing yet (B1 rule 2)
      * @param reason as text, for the log
@@ -243,9 +243,15 @@ public sealed interface QuorumCommand {
         /** See {@link IsrProposal}. */
         public enum Kind {
             CHANGE,
-            REPORT,
-            CANCEL
-        }
+            REPORT, CANCEL,
+/** Asks that the first other member of the list leads, and that the sender leaves the ISR (B25). */
+HAND_OVER }
+
+/** The reason of a proposal that removes a slow replica. */
+public static String slow(int replica, String evidence) { return "replica " + replica + " is slow: " + evidence; }
+
+/** Returns what controllers at that level can read: a hand-over becomes a cancellation, which changes nothing. */
+public IsrProposal at(int level) { return kind != Kind.HAND_OVER || level >= MetadataLevel.HAND_OVER ? this : new IsrProposal(id, leaderEpoch, partitionEpoch, isr, recovering, Kind.CANCEL, floor, reason); }
     }
 
     /**

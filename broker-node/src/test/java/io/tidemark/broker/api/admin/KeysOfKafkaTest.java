@@ -26,7 +26,7 @@ class KeysOfKafkaTest {
             "health.port",
             "log.dir.reserve.bytes",
             "log.durability",
-            "log.scrub.interval.ms",
+            "log.scrub.interval.ms","replica.slow.time.min.ms",
             "log.flush.interval.bytes",
             "quorum.rpc",
             "unclean.recovery.strategy",
