@@ -126,8 +126,11 @@ public final class Keys {
                                 "Longest time in milliseconds that a stop waits until other brokers lead the partitions."),
                 number("replica.lag.time.max.ms", 30_000, 1, MAX_INT)
                         .says("Milliseconds after which a follower that has not caught up leaves the ISR."),
-                number("replica.slow.time.min.ms", 100, 0, MAX_INT).says("Least time in milliseconds for which one replica may delay the others before it leaves the"
-+ " ISR early; 0 keeps slow followers and leaders."),integer("replica.fetch.wait.max.ms", 500, 1, MAX_INT)
+                number("replica.slow.time.min.ms", 100, 0, MAX_INT)
+                        .says(
+                                "Least time in milliseconds for which one replica may delay the others before it leaves the"
+                                        + " ISR early; 0 keeps slow followers and leaders."),
+                integer("replica.fetch.wait.max.ms", 500, 1, MAX_INT)
                         .says(
                                 "Longest time in milliseconds that a follower's fetch waits at the leader; at most half of"
                                         + " replica.lag.time.max.ms."),

@@ -13,7 +13,8 @@ package io.tidemark.config;
  * @param highWatermarkCheckpointIntervalMs interval at which high watermarks are written to disk (R3.15)
  */
 public record ReplicationConfig(
-        long lagTimeMaxMs,long slowTimeMinMs,
+        long lagTimeMaxMs,
+        long slowTimeMinMs,
         int fetchWaitMaxMs,
         int fetchMinBytes,
         int fetchMaxBytes,
@@ -29,7 +30,9 @@ public record ReplicationConfig(
                     + lag + ", or idle followers would leave the ISR");
         }
         return new ReplicationConfig(
-                lag, reader.number("replica.slow.time.min.ms"), wait,
+                lag,
+                reader.number("replica.slow.time.min.ms"),
+                wait,
                 reader.integer("replica.fetch.min.bytes"),
                 reader.integer("replica.fetch.max.bytes"),
                 reader.integer("replica.fetch.response.max.bytes"),

@@ -1,7 +1,5 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.scrub.ReadErrors;
-import io.tidemark.broker.traffic.ReplicationQuotas;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.controllers.AlterPartitionSender;
@@ -27,6 +25,8 @@ import io.tidemark.broker.quorum.MetadataListener;
 import io.tidemark.broker.quorum.QuorumLink;
 import io.tidemark.broker.replica.LeaderLease;
 import io.tidemark.broker.replica.ReplicaSettings;
+import io.tidemark.broker.scrub.ReadErrors;
+import io.tidemark.broker.traffic.ReplicationQuotas;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.model.metadata.BrokerState;
@@ -161,12 +161,17 @@ public final class Broker {
     }
 
     private PartitionPorts ports() {
-        AlterPartitionSender alter =
-                new AlterPartitionSender(config.nodeId(), () -> brokerEpoch, () -> image().level(), link, threads.isrChanges()::execute);
+        AlterPartitionSender alter = new AlterPartitionSender(
+                config.nodeId(), () -> brokerEpoch, () -> image().level(), link, threads.isrChanges()::execute);
         return new PartitionPorts(
-                threads.blocking(), threads.syncs(), threads.readers(),
+                threads.blocking(),
+                threads.syncs(),
+                threads.readers(),
                 alter,
-                new LogStore(storage.directory(), node.path(), room, this::directoryFailed), failures, new ReplicationQuotas(), new ReadErrors());
+                new LogStore(storage.directory(), node.path(), room, this::directoryFailed),
+                failures,
+                new ReplicationQuotas(),
+                new ReadErrors());
     }
 
     /**

@@ -81,7 +81,8 @@ final class BrokerSettings {
     static ReplicaSettings replicas(BrokerConfig config, LeaderLease lease) {
         return new ReplicaSettings(
                 config.nodeId(),
-                config.replication().lagTimeMaxMs(),config.replication().slowTimeMinMs(),
+                config.replication().lagTimeMaxMs(),
+                config.replication().slowTimeMinMs(),
                 50,
                 500,
                 config.replication().fetchBackoffMs(),

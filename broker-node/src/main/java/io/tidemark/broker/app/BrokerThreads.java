@@ -13,12 +13,14 @@ import java.util.concurrent.TimeUnit;
  */
 final class BrokerThreads {
     private static final int BLOCKING = 16;
-    private static final int READERS = 4;private static final int SYNCS = Integer.getInteger("x.syncs", 8);
+    private static final int READERS = 4;
+    private static final int SYNCS = Integer.getInteger("x.syncs", 8);
     private static final long PATIENCE_MS = 10_000;
 
     private final String prefix;
     private final ThreadPoolExecutor blocking;
-    private final ThreadPoolExecutor readers;private final ThreadPoolExecutor syncs;
+    private final ThreadPoolExecutor readers;
+    private final ThreadPoolExecutor syncs;
     /** A thread of its own, so that ISR changes never wait for a checkpoint. */
     private final ThreadPoolExecutor isrChanges;
 
@@ -28,7 +30,8 @@ final class BrokerThreads {
     BrokerThreads(int brokerId) {
         this.prefix = "broker-" + brokerId + "-";
         this.blocking = pool(BLOCKING, "blocking");
-        this.syncs = pool(SYNCS, "sync");this.readers = pool(READERS, "reader");
+        this.syncs = pool(SYNCS, "sync");
+        this.readers = pool(READERS, "reader");
         this.isrChanges = pool(1, "isr");
         this.scheduler = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons(prefix + "scheduler"));
         this.cleaner = new ScheduledThreadPoolExecutor(
@@ -42,9 +45,11 @@ final class BrokerThreads {
     }
 
     /** For the syncs that acknowledgements wait for, which must not queue behind the creation of many logs. */
-Executor syncs() { return syncs; }
+    Executor syncs() {
+        return syncs;
+    }
 
-/** For reads from disk. */
+    /** For reads from disk. */
     Executor readers() {
         return readers;
     }
@@ -78,7 +83,8 @@ Executor syncs() { return syncs; }
     void stop() {
         stop(scheduler);
         stop(cleaner);
-        stop(blocking);stop(syncs);
+        stop(blocking);
+        stop(syncs);
         stop(readers);
         stop(isrChanges);
     }

@@ -1,9 +1,8 @@
 package io.tidemark.broker.controllers;
 
-import io.tidemark.model.metadata.MetadataLevel;
-import java.util.function.IntSupplier;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -29,7 +29,8 @@ public final class AlterPartitionSender {
 
     private final int brokerId;
     private final LongSupplier brokerEpoch;
-    private final QuorumPort quorum;private final IntSupplier level;
+    private final QuorumPort quorum;
+    private final IntSupplier level;
     /**
      * Runs the task that builds the commands. It must not run on a partition loop, so that proposals of all loops come
      * together in the meantime.
@@ -40,9 +41,13 @@ public final class AlterPartitionSender {
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
     /** Creates a sender for a cluster at the latest metadata level. */
-public AlterPartitionSender(int brokerId, LongSupplier brokerEpoch, QuorumPort quorum, Consumer<Runnable> gather) { this(brokerId, brokerEpoch, () -> MetadataLevel.LATEST, quorum, gather); }
+    public AlterPartitionSender(int brokerId, LongSupplier brokerEpoch, QuorumPort quorum, Consumer<Runnable> gather) {
+        this(brokerId, brokerEpoch, () -> MetadataLevel.LATEST, quorum, gather);
+    }
 
-public AlterPartitionSender(int brokerId, LongSupplier brokerEpoch, IntSupplier level, QuorumPort quorum, Consumer<Runnable> gather) { this.level = level;
+    public AlterPartitionSender(
+            int brokerId, LongSupplier brokerEpoch, IntSupplier level, QuorumPort quorum, Consumer<Runnable> gather) {
+        this.level = level;
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
         this.quorum = quorum;

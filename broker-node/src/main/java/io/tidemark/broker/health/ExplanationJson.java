@@ -97,7 +97,22 @@ final class ExplanationJson {
                 leadership.followers().stream()
                         .map(follower -> follower(follower, absences))
                         .toList());
-        row.put("slow", leadership.slow().stream().map(slow -> Map.of("broker", slow.broker(), "reason", slow.reason(), "ageMs", slow.ageMs(), "keptUpMs", slow.keptUpMs(), "probationMs", slow.probationMs())).toList());row.put("pending", leadership.pending() == null ? null : pending(leadership.pending()));
+        row.put(
+                "slow",
+                leadership.slow().stream()
+                        .map(slow -> Map.of(
+                                "broker",
+                                slow.broker(),
+                                "reason",
+                                slow.reason(),
+                                "ageMs",
+                                slow.ageMs(),
+                                "keptUpMs",
+                                slow.keptUpMs(),
+                                "probationMs",
+                                slow.probationMs()))
+                        .toList());
+        row.put("pending", leadership.pending() == null ? null : pending(leadership.pending()));
         row.put("refusal", leadership.refusal() == null ? null : refusal(leadership.refusal()));
         return row;
     }

@@ -125,7 +125,8 @@ final class ExplanationText {
         for (Explanation.Follower follower : leadership.followers()) {
             line(text, follower(why, follower, absences));
         }
-        leadership.slow().forEach(slow -> line(text, slow(slow)));line(text, leadership.pending() == null ? "no change is pending" : pending(leadership.pending()));
+        leadership.slow().forEach(slow -> line(text, slow(slow)));
+        line(text, leadership.pending() == null ? "no change is pending" : pending(leadership.pending()));
         if (leadership.refusal() != null) {
             Explanation.Refusal refusal = leadership.refusal();
             line(
@@ -210,7 +211,8 @@ final class ExplanationText {
 
     private static String absence(Explanation why, Explanation.Follower follower, Absences absences) {
         return switch (follower.absence()) {
-            case SLOW -> "it is slow";case NOT_REGISTERED -> "its broker is not registered";
+            case SLOW -> "it is slow";
+            case NOT_REGISTERED -> "its broker is not registered";
             // The image can be newer than what the leader has acted on.
             case NOT_ACTIVE ->
                 absences.isAbsent(follower.broker())
@@ -232,13 +234,19 @@ final class ExplanationText {
         };
     }
 
-    static String slow(Explanation.Slow slow) { return "broker " + slow.broker() + " has been slow for " + time(slow.ageMs()) + ": " + slow.reason() + "; it returns to the ISR after keeping up for " + time(slow.probationMs()) + " (" + time(slow.keptUpMs()) + " so far). If it reports neither a slow disk nor pauses, check its network and its load"; }
+    static String slow(Explanation.Slow slow) {
+        return "broker " + slow.broker() + " has been slow for " + time(slow.ageMs()) + ": " + slow.reason()
+                + "; it returns to the ISR after keeping up for " + time(slow.probationMs()) + " ("
+                + time(slow.keptUpMs())
+                + " so far). If it reports neither a slow disk nor pauses, check its network and its load";
+    }
 
-static String pending(Explanation.Pending pending) {
+    static String pending(Explanation.Pending pending) {
         String what = switch (pending.change()) {
             case EXPAND -> "changing the ISR to " + pending.proposed() + ", adding " + pending.brokers();
             case SHRINK -> "changing the ISR to " + pending.proposed() + ", removing " + pending.brokers();
-            case HAND_OVER -> "asking for another leader";case REPORT -> "reporting the high watermark to the controllers";
+            case HAND_OVER -> "asking for another leader";
+            case REPORT -> "reporting the high watermark to the controllers";
             case CANCEL ->
                 "cancelling a refused change"
                         + (pending.brokers().isEmpty()

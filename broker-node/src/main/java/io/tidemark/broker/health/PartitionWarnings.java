@@ -17,7 +17,8 @@ final class PartitionWarnings {
     private final long lagLimitMs;
     private final List<String> frozen = new ArrayList<>();
     private final List<String> pending = new ArrayList<>();
-    private final List<String> behind = new ArrayList<>();private final List<String> slow = new ArrayList<>();
+    private final List<String> behind = new ArrayList<>();
+    private final List<String> slow = new ArrayList<>();
 
     /** @param lagLimitMs time after which a member that is behind leaves the ISR, ms */
     PartitionWarnings(long lagLimitMs) {
@@ -34,7 +35,8 @@ final class PartitionWarnings {
         if (leadership.pending() != null && leadership.pending().ageMs() > PENDING_MS) {
             pending.add(name + ": " + ExplanationText.pending(leadership.pending()));
         }
-        leadership.slow().forEach(replica -> slow.add(name + ": " + ExplanationText.slow(replica)));for (Explanation.Follower follower : leadership.followers()) {
+        leadership.slow().forEach(replica -> slow.add(name + ": " + ExplanationText.slow(replica)));
+        for (Explanation.Follower follower : leadership.followers()) {
             if (follower.leavesInMs() < lagLimitMs / 2) {
                 behind.add(name + ": " + ExplanationText.member(why, follower));
             }
@@ -44,7 +46,8 @@ final class PartitionWarnings {
     void addAll(PartitionWarnings other) {
         frozen.addAll(other.frozen);
         pending.addAll(other.pending);
-        behind.addAll(other.behind);slow.addAll(other.slow);
+        behind.addAll(other.behind);
+        slow.addAll(other.slow);
     }
 
     List<List<String>> kinds() {

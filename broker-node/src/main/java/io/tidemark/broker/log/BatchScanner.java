@@ -36,6 +36,9 @@ final class BatchScanner {
     private long batchPosition = -1;
     private String damage;
 
+    /** The offset that the next batch must have; -1 for any. */
+    private long expected = -1;
+
     /**
      * Scans the positions from {@code position} to {@code limit}, exclusive.
      *
@@ -62,9 +65,16 @@ final class BatchScanner {
         buffer.limit(0);
     }
 
+    /** Takes a batch for damaged unless the offsets continue from {@code offset} on. No checksum covers them. */
+    BatchScanner inOrderFrom(long offset) {
+        expected = offset;
+        return this;
+    }
+
     /** Returns the next batch, or null at the limit or at new damage. */
     BatchHeader next() throws IOException {
         while (ahead != null && ahead.start() <= position) {
+            expected = expected < 0 ? -1 : Math.max(expected, ahead.offsets().to());
             position = Math.max(position, ahead.end());
             ahead = gaps.hasNext() ? gaps.next() : null;
         }
@@ -83,6 +93,12 @@ final class BatchScanner {
         }
         if (header.nextOffset() > checkedAbove && checksum(header.sizeInBytes()) != header.crc()) {
             return damaged("wrong checksum");
+        }
+        if (expected >= 0) {
+            if (header.baseOffset() != expected) {
+                return damaged("wrong offset");
+            }
+            expected = header.nextOffset();
         }
         batchPosition = position;
         position += header.sizeInBytes();

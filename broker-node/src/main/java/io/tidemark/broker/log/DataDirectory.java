@@ -493,6 +493,8 @@ public final class DataDirectory implements AutoCloseable {
     /** Stores the recovery points and first dirty offsets of all open logs. Called once a minute, and at the stop. */
     public synchronized void checkpointRecoveryPoints() throws IOException {
         open.forEach((name, log) -> recoveryPoints.put(name, log.recoveryPoint()));
+        // With the producer snapshots of all rolls so far, recovery needs no sealed segment below these points.
+        index.flush();
         recoveryPointFile.write(recoveryPoints);
         storeIfChanged(firstDirty, firstDirtyFile, log -> log.cleaned().firstDirty());
     }

@@ -18,7 +18,7 @@ final class LogScan {
 
     private LogScan() {}
 
-    /** Passes all batches that end above {@code from} and start below {@code to} to {@code consumer}, in order. */
+    /** Passes all whole batches that end above {@code from} and start below {@code to} to {@code consumer}, in order. */
     static void headers(
             PartitionId log,
             SegmentList segments,
@@ -31,8 +31,12 @@ final class LogScan {
             return;
         }
         for (Segment segment : segments.from(from)) {
-            int start = segment.base() >= from ? 0 : positionAtOrBefore(log, segment, index, from);
-            BatchScanner scanner = segment.scanner(start, BatchScanner.BULK, Long.MAX_VALUE);
+            if (segment.base() >= to) {
+                return;
+            }
+            IndexEntry start = batchAtOrBefore(log, segment, index, from);
+            BatchScanner scanner =
+                    segment.scanner(start.position(), BatchScanner.BULK, 0).inOrderFrom(start.offset());
             while (scanner != null) {
                 BatchHeader header = scanner.next();
                 while (header != null && header.baseOffset() < to) {
@@ -79,16 +83,17 @@ final class LogScan {
         }
     }
 
-    /** The position of a batch at or before {@code offset}: a near one if the index is valid, else 0. */
-    static int positionAtOrBefore(PartitionId log, Segment segment, OffsetIndex index, long offset) throws IOException {
+    /** A batch at or before {@code offset}: a near one if the index is valid, else the first. */
+    static IndexEntry batchAtOrBefore(PartitionId log, Segment segment, OffsetIndex index, long offset)
+            throws IOException {
+        IndexEntry first = new IndexEntry(segment.base(), 0, -1);
         if (segment.index != null) {
             int entry = segment.index.floorOffset(offset);
-            return entry < 0 ? 0 : segment.index.get(entry).position();
+            return entry < 0 ? first : segment.index.get(entry);
         }
-        var entry = index.floor(log, segment.base(), offset);
-        return entry.isPresent() && pointsAtBatch(segment, entry.get(), false)
-                ? entry.get().position()
-                : 0;
+        Optional<IndexEntry> entry =
+                offset <= segment.base() ? Optional.empty() : index.floor(log, segment.base(), offset);
+        return entry.isPresent() && pointsAtBatch(segment, entry.get(), false) ? entry.get() : first;
     }
 
     /** True if there is a batch where the index entry says. With {@code checkSum} its checksum must be right, too. */
@@ -223,6 +228,15 @@ final class LogScan {
         if (kept.isPresent() && snapshot.get().offset() >= from) {
             states = kept.get();
             from = snapshot.get().offset();
+        }
+        for (Segment segment : segments.from(from)) {
+            if (segment.base() > from) {
+                // A crash has lost the snapshot of this roll. Without it, later damage in a sealed segment would hide
+                // producers.
+                headers(log, segments, index, from, segment.base(), states::append);
+                from = segment.base();
+                index.putSnapshot(log, from, states.toBytes());
+            }
         }
         headers(log, segments, index, from, end, states::append);
         return states;

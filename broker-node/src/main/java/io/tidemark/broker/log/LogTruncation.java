@@ -3,6 +3,7 @@ package io.tidemark.broker.log;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * Cuts the end off the files of a log and its entries off the stored index, durably (B22). Before the cut, the caller
@@ -28,14 +29,21 @@ final class LogTruncation {
      */
     Cut at(long target, long logEnd) throws IOException {
         Segment last = segments.holding(target);
-        int from = LogScan.positionAtOrBefore(id, last, index, target);
-        BatchScanner scanner = last.scanner(from, BatchScanner.NEAR, Long.MAX_VALUE);
+        IndexEntry from = LogScan.batchAtOrBefore(id, last, index, target);
+        BatchScanner scanner =
+                last.scanner(from.position(), BatchScanner.NEAR, 0).inOrderFrom(from.offset());
         BatchHeader header = scanner.next();
         while (header != null && header.nextOffset() <= target) {
             header = scanner.next();
         }
-        if (header == null || header.baseOffset() > target) {
+        if (scanner.damage() != null) {
+            List<Gap> known = last.gaps();
             LogScan.findGaps(last, segments.endOf(last, logEnd));
+            if (!last.gaps().equals(known)) {
+                return at(target, logEnd);
+            }
+        }
+        if (header == null || header.baseOffset() > target) {
             for (Gap gap : last.gaps()) {
                 if (gap.offsets().to() > target) {
                     return new Cut(last, gap.start(), gap.offsets().from());

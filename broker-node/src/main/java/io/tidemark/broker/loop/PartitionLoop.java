@@ -1,6 +1,5 @@
 package io.tidemark.broker.loop;
 
-import java.util.concurrent.Executor;
 import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.log.OpenedLog;
 import io.tidemark.broker.log.Removal;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,7 +109,9 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     private final PriorityQueue<Due> timers = new PriorityQueue<>();
     private final Set<Turn> staged = new LinkedHashSet<>();
-    private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();private final ArrayDeque<Runnable> dueSyncs = new ArrayDeque<>(); private final Executor syncs = dueSyncs::add;
+    private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> dueSyncs = new ArrayDeque<>();
+    private final Executor syncs = dueSyncs::add;
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
     private final Tally tally = new Tally();
@@ -184,9 +186,12 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         return ports;
     }
 
-    @Override public Executor syncs() { return syncs; }
+    @Override
+    public Executor syncs() {
+        return syncs;
+    }
 
-@Override
+    @Override
     public Fetchers fetchers() {
         return fetchers;
     }
@@ -385,7 +390,10 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
             writeStaged();
             runTurnEnd();
         } while (!staged.isEmpty());
-        while (!dueSyncs.isEmpty()) { ports.syncs().execute(dueSyncs.remove()); }fetchers.endOfTurn(now);
+        while (!dueSyncs.isEmpty()) {
+            ports.syncs().execute(dueSyncs.remove());
+        }
+        fetchers.endOfTurn(now);
         if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty() || !dueSyncs.isEmpty()) {
             waker.wake();
         }

@@ -52,9 +52,11 @@ public final class FollowingPartition {
     }
 
     /** True if the partition has no position only because its last records are being synced. */
-public boolean syncing() { return !idle() && partition.replica().fetchWaitsForSync(); }
+    public boolean syncing() {
+        return !idle() && partition.replica().fetchWaitsForSync();
+    }
 
-private boolean idle() {
+    private boolean idle() {
         return partition.work().paused() || partition.work().stopped() || partition.replica() == null;
     }
 

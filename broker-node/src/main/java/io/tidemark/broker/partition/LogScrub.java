@@ -10,6 +10,7 @@ import io.tidemark.broker.scrub.Scrubber;
 import io.tidemark.broker.work.WorkOrder;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.metadata.RepairOrder;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -29,6 +30,11 @@ public final class LogScrub implements Scrubbable {
     private final LogWriter writer;
     private final DamageWatch damage;
     private volatile Progress progress;
+
+    private record Checked(SealedLog log, SealedSegment segment, long wallMs) {}
+
+    /** Checks that are stored together, so that a repair never waits behind one swap for each of them. */
+    private final List<Checked> unstored = new ArrayList<>(0);
     /** The end of the segments that were sealed at the last offer. */
     private long offeredTo;
 
@@ -91,28 +97,39 @@ public final class LogScrub implements Scrubbable {
 
     @Override
     public void checked(SealedLog log, SealedSegment segment, long wallMs) {
-        ifStillThere(
-                log,
-                segment,
-                () -> work.swap(() -> segment.checkedAt(wallMs, log.settings()), problem -> {
+        partition.loop().post(() -> {
+            unstored.add(new Checked(log, segment, wallMs));
+            if (unstored.size() == 1) {
+                work.betweenSwaps(this::store, unstored::clear);
+            }
+        });
+    }
+
+    private void store() {
+        List<Checked> checks = unstored.stream()
+                .filter(check -> partition.log().cleaned().stillHas(check.log, check.segment))
+                .toList();
+        unstored.clear();
+        work.swap(
+                () -> {
+                    for (Checked check : checks) {
+                        check.segment.checkedAt(check.wallMs, check.log.settings());
+                    }
+                },
+                problem -> {
                     if (problem != null) {
                         work.fail(problem);
                     }
-                }));
+                });
     }
 
     @Override
     public void suspect(SealedLog log, SealedSegment segment) {
-        ifStillThere(log, segment, () -> damage.search(segment.base(), segment.end(), () -> {}));
-    }
-
-    /** Runs a task on the loop between two swaps, unless the segment has left the log by then. */
-    private void ifStillThere(SealedLog log, SealedSegment segment, Runnable task) {
-        Runnable guarded = () -> {
+        Runnable search = () -> {
             if (partition.log().cleaned().stillHas(log, segment)) {
-                task.run();
+                damage.search(segment.base(), segment.end(), () -> {});
             }
         };
-        partition.loop().post(() -> work.betweenSwaps(guarded, () -> {}));
+        partition.loop().post(() -> work.betweenSwaps(search, () -> {}));
     }
 }

@@ -103,7 +103,10 @@ final class LogWriter {
     private void sync() {
         overdue = false;
         FlushTask task = partition.log().flushTask();
-        work.flush(synced() ? partition.loop().syncs() : partition.loop().ports().blocking(), task::run, problem -> flushed(task, problem));
+        work.flush(
+                synced() ? partition.loop().syncs() : partition.loop().ports().blocking(),
+                task::run,
+                problem -> flushed(task, problem));
     }
 
     /** For topics that limit how long a write may wait for a sync. */

@@ -1,10 +1,10 @@
 package io.tidemark.broker.partition;
 
-import java.util.concurrent.Executor;
 import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.traffic.Tally;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
+import java.util.concurrent.Executor;
 
 /** What a partition needs from the loop that drives it. Called on the partition loop only, except {@link #post}. */
 public interface LoopServices {
@@ -39,8 +39,8 @@ public interface LoopServices {
 
     PartitionPorts ports();
 
-/** Runs syncs that acknowledgements wait for. Those of one turn start together, after all its writes. */
-Executor syncs();
+    /** Runs syncs that acknowledgements wait for. Those of one turn start together, after all its writes. */
+    Executor syncs();
 
     Fetchers fetchers();
 

@@ -14,7 +14,9 @@ import java.util.concurrent.Executor;
  * @param syncs runs the syncs that acknowledgements wait for
  * @param readers runs disk reads during which the partition continues
  */
-public record PartitionPorts( Executor blocking, Executor syncs,
+public record PartitionPorts(
+        Executor blocking,
+        Executor syncs,
         Executor readers,
         AlterPartitionSender alter,
         LogStore logs,

@@ -1,9 +1,9 @@
 package io.tidemark.broker.peer;
 
-import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.partition.FollowingPartition;
+import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.replica.FetchPosition;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.replica.ReplicaEvent.FetchedBatch.Shape;
@@ -52,8 +52,8 @@ final class LeaderFetch {
     private static final long FIRST_BACKOFF_MS = 20;
     private static final long MAX_BACKOFF_MS = 500;
 
-/** The longest time for which a sync may delay the fetches of other partitions. */
-private static final long SYNC_PATIENCE_MS = Integer.getInteger("x.patience", 5);
+    /** The longest time for which a sync may delay the fetches of other partitions. */
+    private static final long SYNC_PATIENCE_MS = Integer.getInteger("x.patience", 5);
 
     private final int leader;
     private final PartitionLoop loop;
@@ -74,12 +74,11 @@ private static final long SYNC_PATIENCE_MS = Integer.getInteger("x.patience", 5)
     private long notBeforeMs = Long.MIN_VALUE;
     private boolean reachable = true;
 
-/** Until this moment the next request may wait for a sync; monotonic milliseconds. */
-private long syncPatienceEndsMs = Long.MIN_VALUE;
+    /** Until this moment the next request may wait for a sync; monotonic milliseconds. */
+    private long syncPatienceEndsMs = Long.MIN_VALUE;
 
-/** Ends that wait; null while no request waits. */
-private LoopServices.Timer syncTimer;
-
+    /** Ends that wait; null while no request waits. */
+    private LoopServices.Timer syncTimer;
 
     private long requests;
     private long bytes;
@@ -139,11 +138,18 @@ private LoopServices.Timer syncTimer;
             return;
         }
         if (inFlight == 0 && nowMs < syncPatienceEndsMs && anySyncing() && !anyNewPosition()) {
-// A request now would only take these partitions out of the session, and a second one would bring them back.
-if (syncTimer == null) { syncTimer = loop.at(syncPatienceEndsMs, () -> {}); }
-return; }
-if (syncTimer != null) { syncTimer.cancel(); syncTimer = null; }
-if (session.epoch() == 0) {
+            // A request now would only take these partitions out of the session, and a second one would bring them
+            // back.
+            if (syncTimer == null) {
+                syncTimer = loop.at(syncPatienceEndsMs, () -> {});
+            }
+            return;
+        }
+        if (syncTimer != null) {
+            syncTimer.cancel();
+            syncTimer = null;
+        }
+        if (session.epoch() == 0) {
             session.startOver();
             moved.addAll(partitions.values());
         }
@@ -176,11 +182,19 @@ if (session.epoch() == 0) {
     }
 
     private boolean secondIsDue() {
-        return inFlight == 1 && session.established() && anyNewPosition(); }
+        return inFlight == 1 && session.established() && anyNewPosition();
+    }
 
-private boolean anySyncing() { for (FollowingPartition partition : moved) { if (partition.syncing()) { return true; } } return false; }
+    private boolean anySyncing() {
+        for (FollowingPartition partition : moved) {
+            if (partition.syncing()) {
+                return true;
+            }
+        }
+        return false;
+    }
 
-private boolean anyNewPosition() {
+    private boolean anyNewPosition() {
         for (FollowingPartition partition : moved) {
             FetchPosition position = partition.position();
             if (position != null && position.leader() == leader && !session.knows(partition.id(), position)) {
@@ -298,7 +312,8 @@ private boolean anyNewPosition() {
                     deliver(new PartitionId(topicId, row.partitionIndex()), row, response);
                 }
             }
-            syncPatienceEndsMs = loop.now().ms() + SYNC_PATIENCE_MS;session.answered(body.sessionId());
+            syncPatienceEndsMs = loop.now().ms() + SYNC_PATIENCE_MS;
+            session.answered(body.sessionId());
         }
 
         @Override

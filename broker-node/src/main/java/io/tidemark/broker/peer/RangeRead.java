@@ -67,7 +67,8 @@ final class RangeRead implements PeerCallback {
     /** Returns the batches up to the first one that is damaged: the other disk may be wrong at another place. */
     private Copy copyOf(FetchResponseData.PartitionData row) {
         if (row.errorCode() == Errors.KAFKA_STORAGE_ERROR.code() || row.errorCode() == Errors.CORRUPT_MESSAGE.code()) {
-            return Copy.NONE;
+            // A replica that is out of service names no high watermark, and says nothing about this offset.
+            return row.highWatermark() < 0 ? null : Copy.NONE;
         }
         if (row.errorCode() != Errors.NONE.code()
                 || !(row.records() instanceof MemoryRecords records)

@@ -68,22 +68,26 @@ public record Explanation(
             boolean servesClients,
             Mark mark,
             List<Follower> followers,
-            Pending pending, Refusal refusal, List<Slow> slow) { public Leadership { slow = List.copyOf(slow);
+            Pending pending,
+            Refusal refusal,
+            List<Slow> slow) {
+        public Leadership {
+            slow = List.copyOf(slow);
             committedIsr = List.copyOf(committedIsr);
             followers = List.copyOf(followers);
         }
     }
 
     /**
- * A replica that its leader keeps out of the ISR (B24).
- *
- * @param ageMs time since it was found slow
- * @param keptUpMs time since it was last late
- * @param probationMs time for which it must keep up before it returns
- */
-public record Slow(int broker, String reason, long ageMs, long keptUpMs, long probationMs) {}
+     * A replica that its leader keeps out of the ISR (B24).
+     *
+     * @param ageMs time since it was found slow
+     * @param keptUpMs time since it was last late
+     * @param probationMs time for which it must keep up before it returns
+     */
+    public record Slow(int broker, String reason, long ageMs, long keptUpMs, long probationMs) {}
 
-/** The reason why the high watermark does not rise. */
+    /** The reason why the high watermark does not rise. */
     public enum Hold {
         /** No reason: all written records are below it. */
         NOTHING,
@@ -115,8 +119,8 @@ public record Slow(int broker, String reason, long ageMs, long keptUpMs, long pr
         /** It is in the ISR. */
         NONE,
         /** It was slow, and has not kept up for long enough since (B24). */
-SLOW,
-/** No broker of that id is registered. */
+        SLOW,
+        /** No broker of that id is registered. */
         NOT_REGISTERED,
         /** Its broker is fenced or shutting down (R2.12). */
         NOT_ACTIVE,
@@ -168,8 +172,8 @@ SLOW,
     public enum Change {
         EXPAND,
         SHRINK,
-/** Asks for another leader (B25). */
-HAND_OVER,
+        /** Asks for another leader (B25). */
+        HAND_OVER,
         /** Reports an upper bound of the high watermark below the min ISR (B1). */
         REPORT,
         /** Proposes the committed ISR again, so that an unanswered attempt becomes void (B9). */

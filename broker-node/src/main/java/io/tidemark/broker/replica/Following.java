@@ -38,6 +38,9 @@ final class Following {
     private final Watchers watchers;
     private PartitionState state;
     private Phase phase = Phase.FETCHING;
+
+    private boolean confirmed;
+
     /** No fetch before this moment; monotonic milliseconds. */
     private long delayedUntilMs = FollowerProgress.NEVER;
     /** Error of the last answer, so that a lasting failure is logged once. */
@@ -91,6 +94,11 @@ final class Following {
         state = newer;
     }
 
+    /** True once the leader has answered a fetch without finding that the logs diverge. */
+    boolean confirmed() {
+        return confirmed;
+    }
+
     /** Position of the next fetch; null while none may be sent. */
     FetchPosition position(long nowMs) {
         if (phase != Phase.FETCHING || nowMs < delayedUntilMs || log.stagedEnd() != log.end()) {
@@ -122,6 +130,7 @@ final class Following {
                 toldMark = answer.highWatermark();
                 toldMs = nowMs;
                 if (answer.diverging().isUndefined()) {
+                    confirmed = true;
                     append(answer, nowMs, effects);
                 } else {
                     diverged(answer.diverging(), effects);

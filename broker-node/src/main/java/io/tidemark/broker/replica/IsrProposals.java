@@ -1,10 +1,10 @@
 package io.tidemark.broker.replica;
 
-import java.util.Comparator;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -114,7 +114,13 @@ final class IsrProposals {
                         .append(" ms ago");
             }
         }
-        for (int member : leader.isr().isr()) { if (leavers.isEmpty() && leader.slow().keepsOut(member)) { leavers.add(member); why.append(QuorumCommand.IsrProposal.slow(member, leader.slow().reason(member))); } }if (leavers.isEmpty()) {
+        for (int member : leader.isr().isr()) {
+            if (leavers.isEmpty() && leader.slow().keepsOut(member)) {
+                leavers.add(member);
+                why.append(QuorumCommand.IsrProposal.slow(member, leader.slow().reason(member)));
+            }
+        }
+        if (leavers.isEmpty()) {
             return;
         }
         List<Integer> wanted = new ArrayList<>(leader.isr().isr());
@@ -128,20 +134,36 @@ final class IsrProposals {
     }
 
     /** B25: asks for another leader, once all members have every record that this one has acknowledged. */
-void proposeHandOver(long nowMs, Effects effects) {
-LeaderState.HandOver wish = leader.handOver();
-if (wish == null || !(leader.isr() instanceof IsrState.Committed)) { return; }
-List<Integer> successors = new ArrayList<>();
-for (int member : leader.isr().isr()) { FollowerProgress follower = leader.followers().get(member);
-if (follower != null) { if (follower.end() < wish.acknowledgedTo()) { return; } successors.add(member); } }
-successors.sort(Comparator.comparingLong(member -> -leader.followers().get(member).end()));
-successors.add(leader.self());
-Proposal proposal = propose(successors, QuorumCommand.IsrProposal.Kind.HAND_OVER, QuorumCommand.IsrProposal.slow(leader.self(), wish.reason()), nowMs);
-leader.isr(new IsrState.HandingOver(leader.isr().isr(), proposal));
-effects.say("asks for another leader, because %s; check the disk, network and load of this machine", wish.reason());
-send(proposal, effects); }
+    void proposeHandOver(long nowMs, Effects effects) {
+        LeaderState.HandOver wish = leader.handOver();
+        if (wish == null || !(leader.isr() instanceof IsrState.Committed)) {
+            return;
+        }
+        List<Integer> successors = new ArrayList<>();
+        for (int member : leader.isr().isr()) {
+            FollowerProgress follower = leader.followers().get(member);
+            if (follower != null) {
+                if (follower.end() < wish.acknowledgedTo()) {
+                    return;
+                }
+                successors.add(member);
+            }
+        }
+        successors.sort(Comparator.comparingLong(
+                member -> -leader.followers().get(member).end()));
+        successors.add(leader.self());
+        Proposal proposal = propose(
+                successors,
+                QuorumCommand.IsrProposal.Kind.HAND_OVER,
+                QuorumCommand.IsrProposal.slow(leader.self(), wish.reason()),
+                nowMs);
+        leader.isr(new IsrState.HandingOver(leader.isr().isr(), proposal));
+        effects.say(
+                "asks for another leader, because %s; check the disk, network and load of this machine", wish.reason());
+        send(proposal, effects);
+    }
 
-/**
+    /**
      * B7: this broker was late by {@code lateMs}, so fetches that members have sent may still be unread. A delay below
      * a tenth of the lag limit is ignored: the limit itself allows for it.
      */
@@ -315,7 +337,12 @@ send(proposal, effects); }
     long nextDeadlineMs(long nowMs) {
         long next = refusals.nextMs(nowMs);
         for (FollowerProgress follower : leader.followers().values()) {
-            if (leader.slow().keepsOut(follower.id) && leader.isr() instanceof IsrState.Committed && leader.isr().inMaximalIsr(follower.id)) { next = Math.min(next, Math.max(nowMs, shrinkNotBeforeMs)); }if (follower.end() == log.writtenEnd()) {
+            if (leader.slow().keepsOut(follower.id)
+                    && leader.isr() instanceof IsrState.Committed
+                    && leader.isr().inMaximalIsr(follower.id)) {
+                next = Math.min(next, Math.max(nowMs, shrinkNotBeforeMs));
+            }
+            if (follower.end() == log.writtenEnd()) {
                 continue;
             }
             long deadline = follower.lagDeadlineMs(settings.lagTimeMaxMs()) + 1;

@@ -61,9 +61,9 @@ sealed interface IsrState {
     record PendingShrink(List<Integer> isr, List<Integer> leavers, Proposal proposal) implements IsrState {}
 
     /** Asks the controllers to make another member the leader. This one leads as before until they have. */
-record HandingOver(List<Integer> isr, Proposal proposal) implements IsrState {}
+    record HandingOver(List<Integer> isr, Proposal proposal) implements IsrState {}
 
-/** Proposes the committed ISR unchanged, to report an upper bound of the high watermark. */
+    /** Proposes the committed ISR unchanged, to report an upper bound of the high watermark. */
     record Reporting(List<Integer> isr, Proposal proposal) implements IsrState {}
 
     /**

@@ -59,7 +59,7 @@ final class LeaderAppends {
 
     private void await(ReplicaEvent.ProduceRequested request, long required, long base, Effects effects) {
         // B25: a leader that is about to hand over acknowledges only what its successor has.
-if (request.acks() == -1 || request.acks() == 1 && leader.handOver() != null) {
+        if (request.acks() == -1 || request.acks() == 1 && leader.handOver() != null) {
             waiters.awaitMark(request.token(), required, base, request.deadlineMs());
             if (required <= log.highWatermark()) {
                 markReached(effects);

@@ -21,7 +21,8 @@ record LeaderExplainer(LeaderState leader, LeaderHighWatermark highWatermark, Re
                 mark(nowMs),
                 told,
                 pending(nowMs),
-                refusals.last(nowMs), leader.slow().explain(nowMs));
+                refusals.last(nowMs),
+                leader.slow().explain(nowMs));
     }
 
     private Explanation.Mark mark(long nowMs) {
@@ -119,7 +120,9 @@ record LeaderExplainer(LeaderState leader, LeaderHighWatermark highWatermark, Re
         if (leader.isr() instanceof IsrState.PendingExpand) {
             return Explanation.Change.EXPAND;
         } else if (leader.isr() instanceof IsrState.PendingShrink) {
-            return Explanation.Change.SHRINK;} else if (leader.isr() instanceof IsrState.HandingOver) { return Explanation.Change.HAND_OVER;
+            return Explanation.Change.SHRINK;
+        } else if (leader.isr() instanceof IsrState.HandingOver) {
+            return Explanation.Change.HAND_OVER;
         }
         return leader.isr() instanceof IsrState.Reporting ? Explanation.Change.REPORT : Explanation.Change.CANCEL;
     }

@@ -5,45 +5,67 @@ package io.tidemark.broker.replica;
  * of leader costs more than one of the ISR, so it takes more evidence. Times are monotonic milliseconds.
  */
 final class LeaderPace {
-private static final int LATE_IN_A_ROW = 8;
+    private static final int LATE_IN_A_ROW = 8;
 
-private final long leastBoundMs;
-private final Lateness fastest = new Lateness();
+    private final long leastBoundMs;
+    private final Lateness fastest = new Lateness();
 
-/** The time for which the leader stood still lately, less a quarter of the time that has passed. */
-private long stalledMs;
+    /** The time for which the leader stood still lately, less a quarter of the time that has passed. */
+    private long stalledMs;
 
-private long stallEndedMs;
-private int inTime;
-private double usualMs;
+    private long stallEndedMs;
+    private int inTime;
+    private double usualMs;
 
-/** The first and the last sample that was in time: when it ended, and the log end offset then. */
-private long firstMs;
+    /** The first and the last sample that was in time: when it ended, and the log end offset then. */
+    private long firstMs;
 
-private long firstEnd;
-private long lastMs;
-private long lastEnd;
+    private long firstEnd;
+    private long lastMs;
+    private long lastEnd;
 
-LeaderPace(long leastBoundMs, long nowMs) { this.leastBoundMs = leastBoundMs; this.stallEndedMs = nowMs; }
+    LeaderPace(long leastBoundMs, long nowMs) {
+        this.leastBoundMs = leastBoundMs;
+        this.stallEndedMs = nowMs;
+    }
 
-void observe(long fastestFollower, long end, long nowMs) {
-long sample = fastest.follow(fastestFollower, end, Math.max(2 * leastBoundMs / 5, (long) (8 * usualMs)), nowMs);
-if (sample != Lateness.NO_SAMPLE && fastest.row() == 0) {
-if (inTime == 0) { firstMs = nowMs; firstEnd = end; }
-inTime = Math.min(UsualDelay.SAMPLES, inTime + 1); usualMs += (sample - usualMs) / inTime; lastMs = nowMs; lastEnd = end; } }
+    void observe(long fastestFollower, long end, long nowMs) {
+        long sample = fastest.follow(fastestFollower, end, Math.max(2 * leastBoundMs / 5, (long) (8 * usualMs)), nowMs);
+        if (sample != Lateness.NO_SAMPLE && fastest.row() == 0) {
+            if (inTime == 0) {
+                firstMs = nowMs;
+                firstEnd = end;
+            }
+            inTime = Math.min(UsualDelay.SAMPLES, inTime + 1);
+            usualMs += (sample - usualMs) / inTime;
+            lastMs = nowMs;
+            lastEnd = end;
+        }
+    }
 
-/**
- * Returns the reason to give up the leadership, or null.
- *
- * @param lateMs by how much the present tick is late
- */
-String verdict(long lateMs, long end, long nowMs) {
-if (lateMs > leastBoundMs / 2) {
-// A single pause is no reason, however long it was: it is over.
-stalledMs = Math.max(0, stalledMs - (nowMs - stallEndedMs) / 4) + Math.min(lateMs, 9 * leastBoundMs); stallEndedMs = nowMs;
-if (stalledMs > 10 * leastBoundMs) { return "it stood still repeatedly, last for " + lateMs + " ms"; } }
-// Followers that were never fast, or that have much more to fetch now, would be no faster with another leader.
-boolean surge = (double) (end - lastEnd) * (lastMs - firstMs) > 4.0 * (lastEnd - firstEnd) * (nowMs - lastMs);
-if (inTime < UsualDelay.SAMPLES || surge || fastest.row() < LATE_IN_A_ROW || fastest.totalMs(nowMs) < 20 * leastBoundMs) { return null; }
-return "all followers need " + fastest.totalMs(nowMs) / fastest.row() + " ms for its records instead of " + Math.round(usualMs) + " ms"; }
+    /**
+     * Returns the reason to give up the leadership, or null.
+     *
+     * @param lateMs by how much the present tick is late
+     */
+    String verdict(long lateMs, long end, long nowMs) {
+        if (lateMs > leastBoundMs / 2) {
+            // A single pause is no reason, however long it was: it is over.
+            stalledMs = Math.max(0, stalledMs - (nowMs - stallEndedMs) / 4) + Math.min(lateMs, 9 * leastBoundMs);
+            stallEndedMs = nowMs;
+            if (stalledMs > 10 * leastBoundMs) {
+                return "it stood still repeatedly, last for " + lateMs + " ms";
+            }
+        }
+        // Followers that were never fast, or that have much more to fetch now, would be no faster with another leader.
+        boolean surge = (double) (end - lastEnd) * (lastMs - firstMs) > 4.0 * (lastEnd - firstEnd) * (nowMs - lastMs);
+        if (inTime < UsualDelay.SAMPLES
+                || surge
+                || fastest.row() < LATE_IN_A_ROW
+                || fastest.totalMs(nowMs) < 20 * leastBoundMs) {
+            return null;
+        }
+        return "all followers need " + fastest.totalMs(nowMs) / fastest.row() + " ms for its records instead of "
+                + Math.round(usualMs) + " ms";
+    }
 }

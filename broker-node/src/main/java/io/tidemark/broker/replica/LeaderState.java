@@ -30,17 +30,18 @@ final class LeaderState {
 
     private PartitionState partition;
     private Map<Integer, BrokerView> brokers;
-    private IsrState isr;private final SlowReplicas slow;
+    private IsrState isr;
+    private final SlowReplicas slow;
 
-/** Null unless this leader wants to give up its leadership. */
-private HandOver handOver;
+    /** Null unless this leader wants to give up its leadership. */
+    private HandOver handOver;
 
-/** @param acknowledgedTo records below this offset may have been acknowledged with acks=1 before they were replicated */
-record HandOver(long acknowledgedTo, String reason) {}
-
+    /** @param acknowledgedTo records below this offset may have been acknowledged with acks=1 before they were replicated */
+    record HandOver(long acknowledgedTo, String reason) {}
 
     LeaderState(ReplicaSettings settings, LogView log, PartitionState partition, Map<Integer, BrokerView> brokers) {
-        this.settings = settings;this.slow = new SlowReplicas(settings.lagTimeMaxMs());
+        this.settings = settings;
+        this.slow = new SlowReplicas(settings.lagTimeMaxMs());
         this.log = log;
         this.partition = partition;
         this.brokers = brokers;
@@ -117,7 +118,8 @@ record HandOver(long acknowledgedTo, String reason) {}
     /** R2.42: a higher partition epoch within the same leader epoch replaces whatever is pending. */
     void committed(PartitionState newer, long nowMs) {
         List<Integer> before = isr.isr();
-        partition = newer;handOver = null;
+        partition = newer;
+        handOver = null;
         isr = new IsrState.Committed(newer.isr());
         alignFollowers();
         for (int member : newer.isr()) {
@@ -156,21 +158,34 @@ record HandOver(long acknowledgedTo, String reason) {}
 
     // ---- slow replicas ----
 
-SlowReplicas slow() { return slow; }
+    SlowReplicas slow() {
+        return slow;
+    }
 
-/** Null unless this leader has found itself slow in the present partition epoch (B25). */
-HandOver handOver() { return handOver; }
+    /** Null unless this leader has found itself slow in the present partition epoch (B25). */
+    HandOver handOver() {
+        return handOver;
+    }
 
-/** B24: true if the ISR can do without this replica. */
-boolean dispensable(int replica) { return slow.dispensable(replica, partition, brokers); }
+    /** B24: true if the ISR can do without this replica. */
+    boolean dispensable(int replica) {
+        return slow.dispensable(replica, partition, brokers);
+    }
 
-/** Marks a replica to leave the ISR, which may be this one. Returns false if the ISR cannot do without it now. */
-boolean foundSlow(int replica, String reason, long nowMs) {
-if (isr.proposal() != null || handOver != null || !dispensable(replica)) { return false; }
-if (replica == self()) { handOver = new HandOver(log.stagedEnd(), reason); } else { slow.found(brokers.get(replica), partition, reason, nowMs); }
-return true; }
+    /** Marks a replica to leave the ISR, which may be this one. Returns false if the ISR cannot do without it now. */
+    boolean foundSlow(int replica, String reason, long nowMs) {
+        if (isr.proposal() != null || handOver != null || !dispensable(replica)) {
+            return false;
+        }
+        if (replica == self()) {
+            handOver = new HandOver(log.stagedEnd(), reason);
+        } else {
+            slow.found(brokers.get(replica), partition, reason, nowMs);
+        }
+        return true;
+    }
 
-// ---- followers ----
+    // ---- followers ----
 
     /** Progress of every other replica, by broker id. */
     Map<Integer, FollowerProgress> followers() {
@@ -195,12 +210,17 @@ return true; }
      * never reach it otherwise.
      */
     private boolean waitsToJoin(FollowerProgress follower, long nowMs) {
-        return !slow.keepsOut(follower.id) && caughtUp(follower, nowMs) && JoinRules.eligible(brokers.get(follower.id), follower);
+        return !slow.keepsOut(follower.id)
+                && caughtUp(follower, nowMs)
+                && JoinRules.eligible(brokers.get(follower.id), follower);
     }
 
     /** The reason why a replica outside the ISR is not proposed for it (R2.11). */
     Explanation.Absence obstacle(FollowerProgress follower, Refusals refusals, long nowMs) {
-        if (slow.keepsOut(follower.id)) { return Explanation.Absence.SLOW; }return JoinRules.obstacle(
+        if (slow.keepsOut(follower.id)) {
+            return Explanation.Absence.SLOW;
+        }
+        return JoinRules.obstacle(
                 brokers.get(follower.id),
                 follower,
                 log.highWatermark(),

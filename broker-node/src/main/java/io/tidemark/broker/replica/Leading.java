@@ -34,7 +34,8 @@ final class Leading {
     private final LeaderAppends appends;
     private final LeaderHighWatermark mark;
     private final RecordDeletions deletions;
-    private final IsrProposals proposals;private final SlowWatch watch;
+    private final IsrProposals proposals;
+    private final SlowWatch watch;
 
     private Leading(LeaderState leader, Watchers watchers, long index, long nowMs) {
         this.leader = leader;
@@ -45,7 +46,8 @@ final class Leading {
         this.appends = new LeaderAppends(leader, lease);
         this.deletions = new RecordDeletions(leader, lease, watchers);
         this.mark = new LeaderHighWatermark(leader, watchers, appends, nowMs);
-        this.proposals = new IsrProposals(leader, mark, index);this.watch = new SlowWatch(leader, nowMs);
+        this.proposals = new IsrProposals(leader, mark, index);
+        this.watch = new SlowWatch(leader, nowMs);
     }
 
     /**
@@ -81,12 +83,19 @@ final class Leading {
     }
 
     /** B25: a leader that has left the ISR although its broker is in service must keep up for a while before it returns. */
-void succeeds(int former, long nowMs) {
-if (leader.settings().slowTimeMinMs() > 0 && !leader.isr().inMaximalIsr(former) && leader.foundSlow(former, "it has given up the leadership", nowMs)) { leader.slow().inTime(former); } }
+    void succeeds(int former, long nowMs) {
+        if (leader.settings().slowTimeMinMs() > 0
+                && !leader.isr().inMaximalIsr(former)
+                && leader.foundSlow(former, "it has given up the leadership", nowMs)) {
+            leader.slow().inTime(former);
+        }
+    }
 
-LeaderState state() { return leader; }
+    LeaderState state() {
+        return leader;
+    }
 
-IsrState isr() {
+    IsrState isr() {
         return leader.isr();
     }
 
@@ -143,7 +152,9 @@ IsrState isr() {
     }
 
     /** Called when the ISR, the min ISR, or the state of a broker may have changed. */
-    private void isrMoved(long nowMs, Effects effects) {leader.slow().review(leader.partition(), leader.brokers(), nowMs); watch.membersChanged(nowMs);
+    private void isrMoved(long nowMs, Effects effects) {
+        leader.slow().review(leader.partition(), leader.brokers(), nowMs);
+        watch.membersChanged(nowMs);
 
         // Deletions no longer wait for a replica whose broker has gone (R3.26).
         deletions.answerReached(effects);
@@ -161,9 +172,13 @@ IsrState isr() {
     }
 
     /** Lets the followers fetch up to {@code end}, so that they sync while this replica does (B16). */
-void unsynced(long end, long nowMs, Effects effects) { offer(end, effects); watch.observe(nowMs); }
+    void unsynced(long end, long nowMs, Effects effects) {
+        offer(end, effects);
+        watch.observe(nowMs);
+    }
 
-private void offer(long end, Effects effects) {if (end > log.writtenEnd()) {
+    private void offer(long end, Effects effects) {
+        if (end > log.writtenEnd()) {
             for (FollowerProgress follower : leader.followers().values()) {
                 follower.leaderEndMoves(log.writtenEnd());
             }
@@ -176,7 +191,8 @@ private void offer(long end, Effects effects) {if (end > log.writtenEnd()) {
         appends.written(end, effects);
         offer(end, effects);
         mark.endMoves(nowMs);
-        log.written(end);watch.observe(nowMs);
+        log.written(end);
+        watch.observe(nowMs);
         mark.advance(nowMs, effects);
     }
 
@@ -205,7 +221,9 @@ private void offer(long end, Effects effects) {if (end > log.writtenEnd()) {
             follower.fetched(fetch.offset(), fetch.logStart(), log.writtenEnd(), nowMs, fetch.clock());
             deletions.answerReached(effects);
             proposals.proposeJoiners(nowMs, effects);
-            if (follower.end() != before) {watch.observe(nowMs); proposals.proposeHandOver(nowMs, effects);
+            if (follower.end() != before) {
+                watch.observe(nowMs);
+                proposals.proposeHandOver(nowMs, effects);
                 mark.advance(nowMs, effects);
             }
         }
@@ -263,7 +281,10 @@ private void offer(long end, Effects effects) {if (end > log.writtenEnd()) {
         appends.expire(nowMs, effects);
         deletions.expire(nowMs, effects);
         proposals.wasLate(lateMs, nowMs);
-        watch.tick(lateMs, nowMs); leader.slow().review(leader.partition(), leader.brokers(), nowMs); proposals.proposeShrink(nowMs, effects); proposals.proposeHandOver(nowMs, effects);
+        watch.tick(lateMs, nowMs);
+        leader.slow().review(leader.partition(), leader.brokers(), nowMs);
+        proposals.proposeShrink(nowMs, effects);
+        proposals.proposeHandOver(nowMs, effects);
         proposals.resend(nowMs, effects);
         // A replica that no longer keeps up stops holding back the high watermark, and a refused joiner may be proposed
         // again (O14, O21).
@@ -275,7 +296,8 @@ private void offer(long end, Effects effects) {if (end > log.writtenEnd()) {
     /** Earliest moment at which {@link #tick} has something to do; {@link Long#MAX_VALUE} if never. */
     long nextDeadlineMs(long nowMs) {
         long waiters = Math.min(appends.nextDeadlineMs(), deletions.nextDeadlineMs());
-        long slow = Math.min(watch.nextDeadlineMs(nowMs), leader.slow().nextDeadlineMs()); return Math.min(Math.min(waiters, slow), proposals.nextDeadlineMs(nowMs));
+        long slow = Math.min(watch.nextDeadlineMs(nowMs), leader.slow().nextDeadlineMs());
+        return Math.min(Math.min(waiters, slow), proposals.nextDeadlineMs(nowMs));
     }
 
     /**

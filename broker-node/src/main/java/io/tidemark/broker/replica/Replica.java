@@ -184,7 +184,10 @@ public final class Replica {
         state = newer;
         appliedIndex = Math.max(appliedIndex, changed.index());
         if (newEpoch) {
-            newLeaderEpoch(changed, now, effects);if (leading != null && before != null) { leading.succeeds(before.leader(), now); }
+            newLeaderEpoch(changed, now, effects);
+            if (leading != null && before != null) {
+                leading.succeeds(before.leader(), now);
+            }
         } else if (leading != null) {
             leading.metadata(newer, changed.brokers(), changed.index(), now, effects);
         } else if (following != null) {
@@ -332,9 +335,11 @@ public final class Replica {
     }
 
     /** True if this replica follows, and can fetch again as soon as the records of its last fetch count (B16). */
-public boolean fetchWaitsForSync() { return following != null && log.end() < log.stagedEnd(); }
+    public boolean fetchWaitsForSync() {
+        return following != null && log.end() < log.stagedEnd();
+    }
 
-/** R4.23: true if this replica follows outside the ISR, so that its fetches may be throttled. */
+    /** R4.23: true if this replica follows outside the ISR, so that its fetches may be throttled. */
     public boolean fetchMayWait() {
         return following != null && !state.isr().contains(settings.self());
     }
@@ -427,12 +432,13 @@ public boolean fetchWaitsForSync() { return following != null && log.end() < log
 
     /**
      * G3.5: true if this log stays complete with batches of a log that was compacted up to this offset. A source outside
-     * the ISR may have removed records for newer ones that an unclean election has lost.
+     * the ISR may have removed records for newer ones that an unclean election has lost, and this log may still have such records.
      */
     public boolean mayRepairWith(int source, long cleanedTo) {
+        boolean sameAsLeader = state.isr().contains(settings.self()) || following != null && following.confirmed();
         return cleanedTo == 0
                 || cleanedTo <= log.highWatermark()
-                        && (source == settings.self() || state.isr().contains(source));
+                        && (source == settings.self() || state.isr().contains(source) && sameAsLeader);
     }
 
     /** B11. Changes nothing. */

@@ -14,7 +14,8 @@ package io.tidemark.broker.replica;
  */
 public record ReplicaSettings(
         int self,
-        long lagTimeMaxMs,long slowTimeMinMs,
+        long lagTimeMaxMs,
+        long slowTimeMinMs,
         long alterRetryMs,
         long refusedRetryMs,
         long fetchBackoffMs,

@@ -286,7 +286,8 @@ public final class WorkOrder {
         onceFlushed(() -> beside(blocking, work, then));
     }
 
-    private void beside(Executor threads, Blocking work, Consumer<Throwable> then) { threads.execute(() -> {
+    private void beside(Executor threads, Blocking work, Consumer<Throwable> then) {
+        threads.execute(() -> {
             Throwable problem = problemOf(work);
             loop.execute(() -> then.accept(problem));
         });

@@ -54,7 +54,8 @@ record Bounds(Map<String, Integer> values, List<Integer> isr) {
         values.put("N", 0);
         values.put("K", 0);
         values.put("O", 0);
-        values.put("W", 0);values.put("fsync", 0);
+        values.put("W", 0);
+        values.put("fsync", 0);
         values.put("level", MetadataLevel.LATEST);
         return values;
     }

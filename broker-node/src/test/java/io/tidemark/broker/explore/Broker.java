@@ -1,11 +1,11 @@
 package io.tidemark.broker.explore;
 
-import io.tidemark.broker.replica.LeaderProbe;
 import io.tidemark.broker.replica.Effect;
 import io.tidemark.broker.replica.Effects;
 import io.tidemark.broker.replica.Fetch;
 import io.tidemark.broker.replica.FetchPosition;
 import io.tidemark.broker.replica.LeaderLease;
+import io.tidemark.broker.replica.LeaderProbe;
 import io.tidemark.broker.replica.ReadVerdict;
 import io.tidemark.broker.replica.Replica;
 import io.tidemark.broker.replica.ReplicaEvent;
@@ -60,7 +60,7 @@ final class Broker {
         this.records = new ArrayList<>(start.log().records());
         this.epochs = start.log().epochs();
         // All pauses are 0, so that a retry is possible at any moment.
-        ReplicaSettings settings = new ReplicaSettings(id, LAG_MS,0, 0, 0, 0, 0, LeaderLease.endless());
+        ReplicaSettings settings = new ReplicaSettings(id, LAG_MS, 0, 0, 0, 0, 0, LeaderLease.endless());
         this.replica = new Replica(images.partition, settings, 0, records.size(), start.mark(), epochs);
     }
 
@@ -97,7 +97,10 @@ final class Broker {
             step(new ReplicaEvent.ProduceRequested(token++, (short) 1, Long.MAX_VALUE, 1, ProducerVerdict.FRESH));
         } else if (input instanceof Input.Sync) {
             sync();
-        } else if (input instanceof Input.Slow slow) { LeaderProbe.slow(replica, slow.replica(), nowMs); step(new ReplicaEvent.Tick());} else if (input instanceof Input.Tick) {
+        } else if (input instanceof Input.Slow slow) {
+            LeaderProbe.slow(replica, slow.replica(), nowMs);
+            step(new ReplicaEvent.Tick());
+        } else if (input instanceof Input.Tick) {
             step(new ReplicaEvent.Tick());
         } else if (input instanceof Input.Lapse) {
             nowMs += LAG_MS + 1;

@@ -31,7 +31,8 @@ final class Cluster {
     private static final int REPEATS = Bounds.BUDGETS.indexOf("D");
     private static final int MIN_ISRS = Bounds.BUDGETS.indexOf("N");
     private static final int CUTS = Bounds.BUDGETS.indexOf("K");
-    private static final int COPIES = Bounds.BUDGETS.indexOf("O");private static final int SLOW = Bounds.BUDGETS.indexOf("W");
+    private static final int COPIES = Bounds.BUDGETS.indexOf("O");
+    private static final int SLOW = Bounds.BUDGETS.indexOf("W");
 
     final Images images;
     final Brokers brokers;
@@ -139,7 +140,10 @@ final class Cluster {
                 moves.accept(Move.of(Move.Kind.APPEND, id, 0));
             }
             moves.accept(Move.of(Move.Kind.TICK, id, 0));
-            for (int slow = 1; slow <= BROKERS && left(state, SLOW); slow++) { moves.accept(Move.of(Move.Kind.SLOW, id, slow)); }if (left(state, LAPSES)) {
+            for (int slow = 1; slow <= BROKERS && left(state, SLOW); slow++) {
+                moves.accept(Move.of(Move.Kind.SLOW, id, slow));
+            }
+            if (left(state, LAPSES)) {
                 moves.accept(Move.of(Move.Kind.LAPSE, id, 0));
             }
         }
@@ -229,7 +233,8 @@ final class Cluster {
             case FETCH_ARRIVES -> arrives(state, what);
             case APPEND -> spent(state, APPENDS) && step(state, what, append);
             case SYNC -> step(state, what, brokers.input(new Input.Sync()));
-            case SLOW -> spent(state, SLOW) && step(state, what, brokers.input(new Input.Slow(Move.more(move))));case TICK -> step(state, what, tick);
+            case SLOW -> spent(state, SLOW) && step(state, what, brokers.input(new Input.Slow(Move.more(move))));
+            case TICK -> step(state, what, tick);
             case LAPSE -> spent(state, LAPSES) && step(state, what, lapse);
             case POWER_LOSS ->
                 spent(state, POWER_LOSSES)

@@ -37,9 +37,13 @@ class ExplorerTest {
     }
 
     /** B24, B25. */
-@Test void failureRightAfterASlowReplicaHasLeftLosesNothing() { assertThat(explore("W=1 min=2 A=1 LE=2 PE=4 P=1 F=0 B=1 H=1", 100_000).breach()).isNull(); }
+    @Test
+    void failureRightAfterASlowReplicaHasLeftLosesNothing() {
+        assertThat(explore("W=1 min=2 A=1 LE=2 PE=4 P=1 F=0 B=1 H=1", 100_000).breach())
+                .isNull();
+    }
 
-@Test
+    @Test
     void logTruncatedAtRestIsNotTakenForIntact() {
         assertThat(explore("min=1 A=2 LE=2 PE=6 P=0 F=0 S=1 C=1 K=1 B=1", 100_000)
                         .breach())

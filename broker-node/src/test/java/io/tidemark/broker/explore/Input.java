@@ -38,9 +38,9 @@ sealed interface Input {
     record Sync() implements Input {}
 
     /** The leader finds this replica slow. */
-record Slow(int replica) implements Input {}
+    record Slow(int replica) implements Input {}
 
-/** A deadline may have passed. */
+    /** A deadline may have passed. */
     record Tick() implements Input {}
 
     /** No follower fetches for longer than the lag limit. */

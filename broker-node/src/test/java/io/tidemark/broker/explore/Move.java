@@ -16,8 +16,8 @@ final class Move {
         FETCH_ARRIVES,
         APPEND,
         SYNC,
-/** A leader finds a replica slow. */
-SLOW,
+        /** A leader finds a replica slow. */
+        SLOW,
         TICK,
         LAPSE,
         /** A broker loses power and keeps a number of records. */

@@ -22,12 +22,18 @@ import java.util.TreeMap;
  * states of a broker with the same code are treated as equal. Times are relative to now. An object of an unknown class
  * ends the exploration with an error.
  *
- * <p>Fields that no rule reads are left out: text for the log, and the ends of pauses, which are always past because
+ * <p>Fields that no rule reads are left out: text for the log, facts for repairs, and the ends of pauses, which are always past because
  * pauses have no length here.
  */
 final class StateCode {
-    private static final Set<String> LEFT_OUT =
-            Set.of("reason", "lastError", "delayedUntilMs", "refusedUntilMs", "shrinkNotBeforeMs", "turnedAwayAfterMs");
+    private static final Set<String> LEFT_OUT = Set.of(
+            "reason",
+            "confirmed",
+            "lastError",
+            "delayedUntilMs",
+            "refusedUntilMs",
+            "shrinkNotBeforeMs",
+            "turnedAwayAfterMs");
     /** Values this close to now are times. */
     private static final long HORIZON_MS = 1L << 40;
 
@@ -124,8 +130,10 @@ final class StateCode {
         if (object instanceof ReplicaSettings || object instanceof LeaderLease || object instanceof PartitionId) {
             return; // the same for all states of a broker
         }
-        if (kind.getSimpleName().equals("SlowWatch")) { return; // turned off: the exploration itself chooses the slow replica
-}if (kind.isHidden()) {
+        if (kind.getSimpleName().equals("SlowWatch")) {
+            return; // turned off: the exploration itself chooses the slow replica
+        }
+        if (kind.isHidden()) {
             return; // a lambda of the core's; it holds its object and nothing else
         }
         Shape shape = shape(kind);

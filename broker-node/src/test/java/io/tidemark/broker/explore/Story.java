@@ -104,7 +104,8 @@ final class Story {
             case FETCH_ARRIVES -> line("serve " + taken(before, what));
             case APPEND -> line("append " + what + " count=1");
             case SYNC -> line("sync " + what);
-            case SLOW -> line("slow " + what + " " + Move.more(move));case TICK -> line("pass 1  # deadlines of " + what);
+            case SLOW -> line("slow " + what + " " + Move.more(move));
+            case TICK -> line("pass 1  # deadlines of " + what);
             case LAPSE -> line("pass " + (Broker.LAG_MS + 1) + "  # for " + what);
             case POWER_LOSS -> {
                 line("power-loss " + what + "  # left: " + Move.more(move) + " records");

@@ -103,6 +103,41 @@ class DamagedSegmentTest {
         }
     }
 
+    /** R5.35. Positions: offset, producer id, producer epoch, sequence. */
+    @ParameterizedTest
+    @ValueSource(ints = {7, 48, 52, 56})
+    void producersAreNotRebuiltFromDamagedHeaders(int position) throws IOException {
+        rig.log.roll();
+        for (int i = 0; i < 3; i++) {
+            rig.append(1, Batches.idempotent(48 + i, 1, 1, 7, (short) 0, i));
+        }
+        LogRig.damage(rig.segment(48), position);
+        rig.log.truncateTo(50);
+        assertThat(rig.log.damaged()).containsExactly(new OffsetRange(48, 49));
+        assertThat(rig.log.producers().size()).isOne();
+        rig.log
+                .producers()
+                .forEach((id, state) -> assertThat(state.batches())
+                        .extracting(ProducerState.Batch::firstOffset)
+                        .containsExactly(49L));
+    }
+
+    @Test
+    void rebuiltProducersNeedNoSealedSegmentAgain() throws IOException {
+        rig.log.roll();
+        rig.append(1, Batches.idempotent(48, 1, 1, 7, (short) 0, 0));
+        rig.log.roll();
+        rig.append(1, 1);
+        ProducerStates before = rig.log.producers().copy();
+        rig.kill();
+        rig.loseIndex();
+        rig.open(LogRig.sameBoot());
+        rig.killAfterIndexFlush();
+        LogRig.damage(rig.segment(48), 56);
+        rig.open(LogRig.sameBoot());
+        assertThat(rig.log.producers()).isEqualTo(before);
+    }
+
     @Test
     void checkOfAWholeBatchReadsNothingElse() throws IOException {
         damage(1, 80);

@@ -34,9 +34,11 @@ public final class LeaderProbe {
     }
 
     /** Makes a leader find a replica slow, whatever its progress; the next tick acts on it. */
-public static void slow(Replica replica, int slow, long nowMs) { replica.leading().state().foundSlow(slow, "by order", nowMs); }
+    public static void slow(Replica replica, int slow, long nowMs) {
+        replica.leading().state().foundSlow(slow, "by order", nowMs);
+    }
 
-/** The durable log start. */
+    /** The durable log start. */
     public static long storedLogStart(Replica replica) {
         return replica.storedLogStart();
     }
@@ -50,7 +52,9 @@ public static void slow(Replica replica, int slow, long nowMs) { replica.leading
             return "pending shrink " + text(isr.isr()) + " - " + text(shrink.leavers());
         } else if (isr instanceof IsrState.Cancelling cancelling) {
             return "cancelling " + text(isr.isr()) + " + " + text(cancelling.joiners());
-        } else if (isr instanceof IsrState.HandingOver) { return "handing over " + text(isr.isr());} else if (isr instanceof IsrState.Reporting) {
+        } else if (isr instanceof IsrState.HandingOver) {
+            return "handing over " + text(isr.isr());
+        } else if (isr instanceof IsrState.Reporting) {
             return "reporting " + text(isr.isr());
         }
         return isr == null ? "" : "committed " + text(isr.isr());

@@ -46,7 +46,8 @@ final class Node {
         ReplicaSettings usual = ReplicaSettings.defaults(id);
         this.settings = new ReplicaSettings(
                 id,
-                usual.lagTimeMaxMs(),usual.slowTimeMinMs(),
+                usual.lagTimeMaxMs(),
+                usual.slowTimeMinMs(),
                 usual.alterRetryMs(),
                 usual.refusedRetryMs(),
                 usual.fetchBackoffMs(),

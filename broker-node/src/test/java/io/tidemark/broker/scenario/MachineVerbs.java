@@ -56,9 +56,13 @@ final class MachineVerbs {
         cluster.process(command.broker(0)).copy(command.integer("p", 0)).sync();
     }
 
-    void slow(Command command) { Copy leader = cluster.process(command.broker(0)).copy(0); LeaderProbe.slow(leader.replica(), command.broker(1), cluster.now()); leader.step(new ReplicaEvent.Tick()); }
+    void slow(Command command) {
+        Copy leader = cluster.process(command.broker(0)).copy(0);
+        LeaderProbe.slow(leader.replica(), command.broker(1), cluster.now());
+        leader.step(new ReplicaEvent.Tick());
+    }
 
-void checkpoint(Command command) throws IOException {
+    void checkpoint(Command command) throws IOException {
         cluster.process(command.broker(0)).storeMarks();
     }
 

@@ -101,7 +101,8 @@ final class Verbs {
         verb("power-loss", 1, 1, machines::powerLoss);
         verb("start", 1, 1, machines::start);
         verb("sync", 1, 1, machines::sync, "p");
-        verb("slow", 2, 2, machines::slow);verb("checkpoint", 1, 1, machines::checkpoint);
+        verb("slow", 2, 2, machines::slow);
+        verb("checkpoint", 1, 1, machines::checkpoint);
         verb("writes", 2, 2, machines::writes);
         verb("silence", 1, 1, command -> machines.silence(command, true));
         verb("hear", 1, 1, command -> machines.silence(command, false));

@@ -1,6 +1,5 @@
 package io.tidemark.broker.sim;
 
-import java.util.regex.Pattern;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.log.DataDirectory;
 import io.tidemark.broker.log.OpenedLog;
@@ -17,6 +16,7 @@ import java.io.StringWriter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Checks all promises of the cluster after every event, and keeps the first violation. */
 final class Checks implements Controllers.Observer {
@@ -124,7 +124,13 @@ final class Checks implements Controllers.Observer {
                                 effective);
                 topics(imageBefore, after);
                 metadata.changed(imageBefore, after).forEach(id -> committed(after.partition(id)));
-if (entry.cause().reason().contains(" is slow: ")) { metadata.changed(imageBefore, after).forEach(id -> slow(imageBefore.partition(id), after.partition(id), entry.cause().reason())); }
+                if (entry.cause().reason().contains(" is slow: ")) {
+                    metadata.changed(imageBefore, after)
+                            .forEach(id -> slow(
+                                    imageBefore.partition(id),
+                                    after.partition(id),
+                                    entry.cause().reason()));
+                }
             }
         } catch (RuntimeException e) {
             breached(e);
@@ -132,14 +138,30 @@ if (entry.cause().reason().contains(" is slow: ")) { metadata.changed(imageBefor
     }
 
     /** B24: enough replicas remain when a slow one leaves. In half of the cases one of them fails at once. */
-private void slow(PartitionState old, PartitionState state, String reasons) {
-String change = Pattern.quote(state.id() + " ISR " + old.isr() + " -> " + state.isr());
-if (old.isr().equals(state.isr()) || !Pattern.compile(change + ": replica \\d+ is slow").matcher(reasons).find()) { return; }
-if (state.isr().size() < Math.max(2, state.minIsr())) { throw new Violation("B24", state + " is left after " + reasons); }
-if (old.leader() == state.leader()) { sim.slowFollowers++; } else { sim.slowLeaders++; }
-sim.queue().after(sim.chance().delay(100, 300_000), () -> { if (sim.faultsGoOn() && sim.chance().oneIn(2)) { sim.operator().loseAndReturn(sim.machine(sim.chance().of(state.isr())), true); } }); }
+    private void slow(PartitionState old, PartitionState state, String reasons) {
+        String change = Pattern.quote(state.id() + " ISR " + old.isr() + " -> " + state.isr());
+        if (old.isr().equals(state.isr())
+                || !Pattern.compile(change + ": replica \\d+ is slow")
+                        .matcher(reasons)
+                        .find()) {
+            return;
+        }
+        if (state.isr().size() < Math.max(2, state.minIsr())) {
+            throw new Violation("B24", state + " is left after " + reasons);
+        }
+        if (old.leader() == state.leader()) {
+            sim.slowFollowers++;
+        } else {
+            sim.slowLeaders++;
+        }
+        sim.queue().after(sim.chance().delay(100, 300_000), () -> {
+            if (sim.faultsGoOn() && sim.chance().oneIn(2)) {
+                sim.operator().loseAndReturn(sim.machine(sim.chance().of(state.isr())), true);
+            }
+        });
+    }
 
-private void topics(ClusterImage imageBefore, ClusterImage after) {
+    private void topics(ClusterImage imageBefore, ClusterImage after) {
         for (TopicState topic : imageBefore.topics().values()) {
             if (after.topic(topic.id()) == null) {
                 sim.trace().note("topic deleted", topic.name());

@@ -29,9 +29,13 @@ final class CompactionChecks {
     /** Offsets below this one may lack records, because a replica with an incomplete log was elected. */
     private long forgivenBelow;
 
-    /** Returns the original of each offset of a stored batch, whose records must be those of the originals. */
-    List<PartitionHistory.Batch> originals(PartitionHistory.Batch stored, ByteBuffer bytes) {
+    /** Returns the original of each offset of a stored batch from {@code from} on, whose records must be those of the originals. */
+    List<PartitionHistory.Batch> originals(PartitionHistory.Batch stored, ByteBuffer bytes, long from) {
         for (Record record : MemoryRecords.readableRecords(bytes).records()) {
+            if (record.offset() < from) {
+                // Below the log start, no history protects the leader epoch of a record against a flipped bit.
+                continue;
+            }
             Original found = new Original(
                     stored,
                     Utils.utf8(record.key()),
@@ -41,7 +45,7 @@ final class CompactionChecks {
                 throw new Violation("G1.10", found + " has replaced " + known);
             }
         }
-        return LongStream.range(stored.base(), stored.next())
+        return LongStream.range(Math.max(from, stored.base()), stored.next())
                 .mapToObj(offset -> at(offset, stored.epoch()).batch)
                 .toList();
     }

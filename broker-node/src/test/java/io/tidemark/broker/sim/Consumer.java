@@ -183,7 +183,9 @@ final class Consumer {
             long judged = header.baseOffset();
             if (sim.compacts()) {
                 List<PartitionHistory.Batch> originals = history.compaction.originals(
-                        LogContent.batch(header, header.crc()), records.slice(at, header.sizeInBytes()));
+                        LogContent.batch(header, header.crc()),
+                        records.slice(at, header.sizeInBytes()),
+                        Math.min(offset, header.lastOffset()));
                 checksum = originals.get(originals.size() - 1).checksum();
                 judged = header.lastOffset();
                 // An answer leaves out the empty batches at its start (G1.23).

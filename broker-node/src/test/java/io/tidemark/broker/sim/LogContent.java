@@ -73,7 +73,7 @@ final class LogContent {
                 PartitionHistory.Batch batch = batch(header, file.getInt(position + 17));
                 for (PartitionHistory.Batch original : compaction == null
                         ? List.of(batch)
-                        : compaction.originals(batch, file.slice(position, header.sizeInBytes()))) {
+                        : compaction.originals(batch, file.slice(position, header.sizeInBytes()), end)) {
                     if (original.next() > end) {
                         batches.put(original.base(), original);
                         news.add(original);

@@ -48,8 +48,8 @@ public final class Machine {
     /** Restores an earlier state of the data directory; null if there is no copy. */
     private Runnable copy;
 
-/** The time that a slow disk adds to all blocking work. */
-long diskMicros;
+    /** The time that a slow disk adds to all blocking work. */
+    long diskMicros;
 
     Machine(Simulation sim, int id, Chance chance) {
         this.sim = sim;

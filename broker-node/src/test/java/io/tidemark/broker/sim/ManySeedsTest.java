@@ -50,12 +50,23 @@ class ManySeedsTest {
     }
 
     /** B16, B24, B25. */
-@Test void slowReplicasLeaveAndNothingIsLost() { int followers = 0; int leaders = 0;
-for (long seed = Simulation.SLOW_FROM; seed < Simulation.SLOW_FROM + SEEDS_A_BLOCK; seed++) { Simulation simulation = errors.watch(seed);
-assertThat(simulation.run(0).breach()).as("scripts/dev/sim.sh --seed %d", seed).isNull(); followers += simulation.slowFollowers; leaders += simulation.slowLeaders; }
-assertThat(followers).isGreaterThan(10); assertThat(leaders).isGreaterThan(3); }
+    @Test
+    void slowReplicasLeaveAndNothingIsLost() {
+        int followers = 0;
+        int leaders = 0;
+        for (long seed = Simulation.SLOW_FROM; seed < Simulation.SLOW_FROM + SEEDS_A_BLOCK; seed++) {
+            Simulation simulation = errors.watch(seed);
+            assertThat(simulation.run(0).breach())
+                    .as("scripts/dev/sim.sh --seed %d", seed)
+                    .isNull();
+            followers += simulation.slowFollowers;
+            leaders += simulation.slowLeaders;
+        }
+        assertThat(followers).isGreaterThan(10);
+        assertThat(leaders).isGreaterThan(3);
+    }
 
-@Test
+    @Test
     void compactedTopicsKeepTheLastRecordOfEachKey() {
         long removed = 0;
         for (long seed = Simulation.COMPACTED_FROM; seed < Simulation.COMPACTED_FROM + SEEDS_A_BLOCK; seed++) {

@@ -290,7 +290,8 @@ public final class Process {
                 3_600_000,
                 Integer.MAX_VALUE - 8,
                 sim.compacts() ? "compact,delete" : "delete");
-        ReplicaSettings replicas = new ReplicaSettings(id(), sim.profile().lagTimeMaxMs(),sim.slows() ? 30 : 0, 50, 500, 200, 20, lease);
+        ReplicaSettings replicas =
+                new ReplicaSettings(id(), sim.profile().lagTimeMaxMs(), sim.slows() ? 30 : 0, 50, 500, 200, 20, lease);
         for (int i = 0; i < found.size(); i++) {
             PartitionId partition = found.get(i).id();
             partitions.loopOf(partition).recovered(partition, found.get(i).name(), topics, replicas, recovered.get(i));

@@ -100,9 +100,22 @@ record Profile(
     }
 
     /** Returns this profile with fewer faults, so that leaders have the time to learn what is usual. */
-Profile calmer(boolean synced) { return new Profile(brokers, partitions, minIsr, lagTimeMaxMs, log.withSynced(synced), slowestSyncMicros, producers, thinkMicros, 4 * faultMicros, loops, faults); }
+    Profile calmer(boolean synced) {
+        return new Profile(
+                brokers,
+                partitions,
+                minIsr,
+                lagTimeMaxMs,
+                log.withSynced(synced),
+                slowestSyncMicros,
+                producers,
+                thinkMicros,
+                4 * faultMicros,
+                loops,
+                faults);
+    }
 
-/** Returns the same profile without faults. */
+    /** Returns the same profile without faults. */
     Profile quiet() {
         return quiet(log);
     }

@@ -323,9 +323,9 @@ final class ReplicaChecks {
         // A replica that led at the start of the turn may have raised the high watermark before it learned of a new
         // leader.
         boolean led = before != null && before.leads();
-        int epoch = led
-                ? before.state().leaderEpoch()
-                : replica.leads() ? replica.state().leaderEpoch() : -1;
+        int epoch = replica.leads()
+                ? replica.state().leaderEpoch()
+                : led ? before.state().leaderEpoch() : -1;
         // The loop's high watermark counts, not the replica's: clients do not see what the loop has not applied yet.
         // Before the first metadata, the high watermark comes from a checkpoint, whose epoch is unknown.
         int known = led

@@ -67,13 +67,13 @@ final class Simulation {
     static final long DECAY_FROM = 2_000_000_000;
 
     /** From this seed on, machines become slow instead, and leaders look for them; odd seeds acknowledge only synced records. */
-static final long SLOW_FROM = 3_000_000_000L;
+    static final long SLOW_FROM = 3_000_000_000L;
 
-/** How often a slow follower has left an ISR, and how often a slow leader has. */
-int slowFollowers;
+    /** How often a slow follower has left an ISR, and how often a slow leader has. */
+    int slowFollowers;
 
-int slowLeaders;
-int flips;
+    int slowLeaders;
+    int flips;
     /** The number of flips that no other replica could repair. */
     int flippedBack;
 
@@ -119,7 +119,8 @@ int flips;
         this.seed = seed;
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
-        Profile drawn = Profile.of(chance.fork(), compacts() || decays()); this.profile = change.apply(slows() ? drawn.calmer(seed % 2 == 1) : drawn);
+        Profile drawn = Profile.of(chance.fork(), compacts() || decays());
+        this.profile = change.apply(slows() ? drawn.calmer(seed % 2 == 1) : drawn);
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
         this.controllers = new Controllers(queue, trace, chance.fork(), checks);
@@ -150,9 +151,12 @@ int flips;
     }
 
     boolean decays() {
-        return seed >= DECAY_FROM && !slows(); }
+        return seed >= DECAY_FROM && !slows();
+    }
 
-boolean slows() { return seed >= SLOW_FROM; }
+    boolean slows() {
+        return seed >= SLOW_FROM;
+    }
 
     boolean faultsGoOn() {
         return queue.now() < HEAL_AT;
@@ -252,7 +256,10 @@ boolean slows() { return seed >= SLOW_FROM; }
             until(FAULTS_FROM + 5 * SECOND);
         }
         startClients(topic(), profile.producers());
-        operator.begin();if (slows()) { new SlowMachines(this, chance.fork()).next(); }
+        operator.begin();
+        if (slows()) {
+            new SlowMachines(this, chance.fork()).next();
+        }
         until(HEAL_AT);
         operator.heal();
         until(WRITE_UNTIL);

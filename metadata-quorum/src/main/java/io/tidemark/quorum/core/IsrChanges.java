@@ -98,7 +98,10 @@ final class IsrChanges {
                 .recovering(proposal.recovering())
                 .mode(RecoveryStrategy.of(image, proposal.id()));
         int successor = successor(proposal, state);
-if (successor != PartitionState.NO_LEADER) { change = new PartitionChange(state, id -> id == successor).leavingIsr(Set.of(state.leader())); } else if (proposal.kind() != IsrProposal.Kind.CHANGE) { change.targetIsr(state.isr()).recovering(state.recovering()).always();
+        if (successor != PartitionState.NO_LEADER) {
+            change = new PartitionChange(state, id -> id == successor).leavingIsr(Set.of(state.leader()));
+        } else if (proposal.kind() != IsrProposal.Kind.CHANGE) {
+            change.targetIsr(state.isr()).recovering(state.recovering()).always();
         } else if (alone) {
             change = new PartitionChange(state, id -> id != state.leader() && isThere(state, id));
         }
@@ -114,7 +117,9 @@ if (successor != PartitionState.NO_LEADER) { change = new PartitionChange(state,
         }
         PartitionState after = state.with(record.get());
         changed.put(proposal.id(), after);
-        if (successor != PartitionState.NO_LEADER) { isolated.add(proposal.id()); } else if (alone && after.leader() != state.leader()) {
+        if (successor != PartitionState.NO_LEADER) {
+            isolated.add(proposal.id());
+        } else if (alone && after.leader() != state.leader()) {
             isolated.add(proposal.id());
             reasons.add(proposal.id() + ": leader " + state.leader() + " reaches no live member of the ISR; broker "
                     + after.leader() + " leads");
@@ -151,12 +156,19 @@ if (successor != PartitionState.NO_LEADER) { change = new PartitionChange(state,
     }
 
     /** B25: the member that takes over from a slow leader; none if too few would remain, or the leader has just changed. */
-private int successor(IsrProposal proposal, PartitionState state) {
-if (proposal.kind() != IsrProposal.Kind.HAND_OVER || state.reassigning() || context.movedLately().test(state.id())) { return PartitionState.NO_LEADER; }
-List<Integer> others = ids(proposal).stream().filter(id -> id != state.leader() && isThere(state, id)).toList();
-return others.size() < Math.max(2, state.minIsr()) ? PartitionState.NO_LEADER : others.get(0); }
+    private int successor(IsrProposal proposal, PartitionState state) {
+        if (proposal.kind() != IsrProposal.Kind.HAND_OVER
+                || state.reassigning()
+                || context.movedLately().test(state.id())) {
+            return PartitionState.NO_LEADER;
+        }
+        List<Integer> others = ids(proposal).stream()
+                .filter(id -> id != state.leader() && isThere(state, id))
+                .toList();
+        return others.size() < Math.max(2, state.minIsr()) ? PartitionState.NO_LEADER : others.get(0);
+    }
 
-private boolean isThere(PartitionState state, int id) {
+    private boolean isThere(PartitionState state, int id) {
         return PartitionMoves.acceptable(image, context.outOfService(), state).test(id)
                 && context.sessionAlive().test(id);
     }

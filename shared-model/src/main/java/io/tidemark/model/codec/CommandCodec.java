@@ -333,7 +333,8 @@ public final class CommandCodec {
         return switch (proposal.getKind()) {
             case CHANGE -> QuorumCommand.IsrProposal.Kind.CHANGE;
             case REPORT -> QuorumCommand.IsrProposal.Kind.REPORT;
-            case HAND_OVER -> QuorumCommand.IsrProposal.Kind.HAND_OVER;case CANCEL -> QuorumCommand.IsrProposal.Kind.CANCEL;
+            case HAND_OVER -> QuorumCommand.IsrProposal.Kind.HAND_OVER;
+            case CANCEL -> QuorumCommand.IsrProposal.Kind.CANCEL;
             case UNRECOGNIZED -> throw new UnreadableException("unknown kind of proposal " + proposal.getKindValue());
         };
     }

@@ -40,9 +40,9 @@ public final class MetadataLevel {
     public static final int OUT_OF_SERVICE = 2;
 
     /** Proposals with which a slow leader asks for a successor. */
-public static final int HAND_OVER = 2;
+    public static final int HAND_OVER = 2;
 
-private MetadataLevel() {}
+    private MetadataLevel() {}
 
     /** Explains why this version cannot read metadata of that level; null if it can. */
     public static String problem(int level) {

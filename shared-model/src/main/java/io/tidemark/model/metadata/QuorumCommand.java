@@ -243,15 +243,23 @@ public sealed interface QuorumCommand {
         /** See {@link IsrProposal}. */
         public enum Kind {
             CHANGE,
-            REPORT, CANCEL,
-/** Asks that the first other member of the list leads, and that the sender leaves the ISR (B25). */
-HAND_OVER }
+            REPORT,
+            CANCEL,
+            /** Asks that the first other member of the list leads, and that the sender leaves the ISR (B25). */
+            HAND_OVER
+        }
 
-/** The reason of a proposal that removes a slow replica. */
-public static String slow(int replica, String evidence) { return "replica " + replica + " is slow: " + evidence; }
+        /** The reason of a proposal that removes a slow replica. */
+        public static String slow(int replica, String evidence) {
+            return "replica " + replica + " is slow: " + evidence;
+        }
 
-/** Returns what controllers at that level can read: a hand-over becomes a cancellation, which changes nothing. */
-public IsrProposal at(int level) { return kind != Kind.HAND_OVER || level >= MetadataLevel.HAND_OVER ? this : new IsrProposal(id, leaderEpoch, partitionEpoch, isr, recovering, Kind.CANCEL, floor, reason); }
+        /** Returns what controllers at that level can read: a hand-over becomes a cancellation, which changes nothing. */
+        public IsrProposal at(int level) {
+            return kind != Kind.HAND_OVER || level >= MetadataLevel.HAND_OVER
+                    ? this
+                    : new IsrProposal(id, leaderEpoch, partitionEpoch, isr, recovering, Kind.CANCEL, floor, reason);
+        }
     }
 
     /**
