@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.controllers.AlterPartitionSender;
@@ -118,7 +119,7 @@ public final class Broker {
         this.fatal = fatal;
         this.health = health;
         TopicSettings topicDefaults = BrokerSettings.topicDefaults(config);
-        this.storage = Storage.open(node.path(), topicDefaults.log(), health.recovery());
+        this.storage = Storage.open(node.path(), topicDefaults.log(), health.recovery(), health.machine());
         this.room = new DiskRoom(config.log().reserveBytes());
         this.known = KnownMetadata.read(node.path());
         this.threads = new BrokerThreads(config.nodeId());
@@ -250,7 +251,7 @@ public final class Broker {
                 new Upkeep(config, threads, storage.directory(), room, partitions, hosts, health.clocks(), fatal);
         upkeep.start(() -> known.keep(false), this::compareHistorySoon, lease, health.trend(), this::keepRoom);
         cleaner.start(hosts, upkeep::soundTime);
-        heartbeats.awaitUnfenced();
+        heartbeats.awaitUnfenced();threads.punctually(SlowMachine.BEAT_MS, health.machine()::beat);
     }
 
     /**

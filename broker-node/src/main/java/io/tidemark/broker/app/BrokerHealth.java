@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.health.BrokerMetrics;
 import io.tidemark.broker.health.CleanerMetrics;
@@ -64,7 +65,7 @@ final class BrokerHealth {
     private final SessionWatch session;
     private final MetadataWatch metadata = new MetadataWatch();
     private final LagTrend trend;
-    private final ClockWatch clocks = new ClockWatch();
+    private final ClockWatch clocks = new ClockWatch();private final SlowMachine machine = new SlowMachine(MonoClock.SYSTEM);
     private final Departures departures = new Departures(ZoneId.systemDefault());
     private volatile boolean fencedByController = true;
     private volatile boolean stopping;
@@ -96,7 +97,9 @@ final class BrokerHealth {
         return new BrokerHealth(config, server, false);
     }
 
-    RecoveryProgress recovery() {
+    SlowMachine machine() { return machine; }
+
+RecoveryProgress recovery() {
         return recovery;
     }
 
@@ -124,7 +127,7 @@ final class BrokerHealth {
                 brokerEpoch.getAsLong(),
                 metadata.behindMs(image.get().index(), MonoClock.SYSTEM.now().ms()));
         connections = connectionsByListener;
-        server.add(WhyPage.PATH, new WhyPage(config.nodeId(), image, partitions, departures));
+        server.add(WhyPage.PATH, new WhyPage(config.nodeId(), image, partitions, departures, machine));
         server.add(NodeFacts.PATH, new NodePage(config.directory(), image, partitions));
         server.add(new BrokerMetrics(partitions, fetches, METRICS_PATIENCE_MS));
         server.add("/livez", new LoopsAlive(partitions));
@@ -137,8 +140,7 @@ final class BrokerHealth {
                         disk,
                         config.replication().lagTimeMaxMs(),
                         session,
-                        trend,
-                        clocks));
+                        trend, clocks, machine));
         server.add(disk);
         server.add(cleaner);
         server.ready(() -> readiness(image.get(), brokerEpoch.getAsLong(), lease, MonoClock.SYSTEM.now()));

@@ -22,7 +22,7 @@ final class BrokerThreads {
     private final ThreadPoolExecutor readers;
     private final ThreadPoolExecutor syncs;
     /** A thread of its own, so that ISR changes never wait for a checkpoint. */
-    private final ThreadPoolExecutor isrChanges;
+    private final ScheduledThreadPoolExecutor isrChanges;
 
     private final ScheduledThreadPoolExecutor scheduler;
     private final ScheduledThreadPoolExecutor cleaner;
@@ -32,7 +32,7 @@ final class BrokerThreads {
         this.blocking = pool(BLOCKING, "blocking");
         this.syncs = pool(SYNCS, "sync");
         this.readers = pool(READERS, "reader");
-        this.isrChanges = pool(1, "isr");
+        this.isrChanges = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons(prefix + "isr"), new ThreadPoolExecutor.DiscardPolicy());
         this.scheduler = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons(prefix + "scheduler"));
         this.cleaner = new ScheduledThreadPoolExecutor(
                 1, Threads.numberedDaemons(prefix + "cleaner"), new ThreadPoolExecutor.DiscardPolicy());
@@ -63,7 +63,10 @@ final class BrokerThreads {
         scheduler.scheduleWithFixedDelay(work, firstMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Runs a task on the thread for compaction after a delay, unless that thread has been stopped. */
+    /** Like {@link #every}, on a thread that never waits for the disk. {@code work} must not block either. */
+void punctually(long periodMs, Runnable work) { isrChanges.scheduleWithFixedDelay(work, periodMs, periodMs, TimeUnit.MILLISECONDS); }
+
+/** Runs a task on the thread for compaction after a delay, unless that thread has been stopped. */
     void onCleaner(long delayNanos, Runnable task) {
         cleaner.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.disk.BootEvidence;
 import io.tidemark.broker.disk.RealDisk;
 import io.tidemark.broker.disk.RocksDbIndex;
@@ -55,10 +56,10 @@ final class Storage {
     }
 
     /** Recovers all logs, several at a time. Blocks until the last one is recovered. */
-    static Storage open(Path root, LogSettings settings, RecoveryProgress progress)
+    static Storage open(Path root, LogSettings settings, RecoveryProgress progress, SlowMachine machine)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
-        Disk disk = new RealDisk();
+        Disk disk = new RealDisk(machine::wrote, machine::synced);
         String boot = BootEvidence.of(root);
         DataDirectory directory = DataDirectory.open(
                 disk,

@@ -1,5 +1,8 @@
 package io.tidemark.broker.disk;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import io.tidemark.broker.log.Disk;
 import io.tidemark.broker.log.LostWritesException;
 import io.tidemark.broker.log.UnreadableException;
@@ -26,19 +29,21 @@ import java.util.stream.Stream;
  * file's channel for all of them.
  */
 public final class RealDisk implements Disk {
-    private final Set<StandardOpenOption> access;
+    /** The duration of larger writes and syncs says more about their size than about the disk. */
+private static final int SMALL_BYTES = 1 << 20;
 
-    public RealDisk() {
-        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
-    }
+private final Set<StandardOpenOption> access; private final LongConsumer wrote; private final LongConsumer synced;
 
-    private RealDisk(Set<StandardOpenOption> access) {
-        this.access = access;
-    }
+public RealDisk() { this(ms -> {}, ms -> {}); }
 
-    /** For tools that only read: files can then belong to another user, or to a read-only copy. */
+/** The two listeners receive the duration of each small write and sync in milliseconds, on any thread. */
+public RealDisk(LongConsumer wrote, LongConsumer synced) { this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), wrote, synced); }
+
+private RealDisk(Set<StandardOpenOption> access, LongConsumer wrote, LongConsumer synced) { this.access = access; this.wrote = wrote; this.synced = synced; }
+
+/** For tools that only read: files can then belong to another user, or to a read-only copy. */
     public static RealDisk readOnly() {
-        return new RealDisk(Set.of(StandardOpenOption.READ));
+        return new RealDisk(Set.of(StandardOpenOption.READ), ms -> {}, ms -> {});
     }
 
     @Override
@@ -165,14 +170,18 @@ public final class RealDisk implements Disk {
         }
     }
 
-    /** An open file. All writes come from one thread; reads and syncs may come from others. */
-    private static final class ChannelFile implements File {
+    private static void report(LongConsumer listener, long bytes, long startNanos) { if (bytes <= SMALL_BYTES) { listener.accept(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos)); } }
+
+/** An open file. All writes come from one thread; reads and syncs may come from others. */
+    private final class ChannelFile implements File {
         private final Path path;
         private final FileChannel channel;
         /**
          * Position of the channel after the last write, -1 if unknown. Most writes continue there, which saves a seek.
          */
         private long next = -1;
+
+private final AtomicLong unsyncedBytes = new AtomicLong();
 
         ChannelFile(Path path, FileChannel channel) {
             this.path = path;
@@ -204,7 +213,7 @@ public final class RealDisk implements Disk {
 
         @Override
         public void write(ByteBuffer[] sources, long position) throws IOException {
-            if (position != next) {
+            long startNanos = System.nanoTime();if (position != next) {
                 channel.position(position);
             }
             next = -1;
@@ -217,13 +226,13 @@ public final class RealDisk implements Disk {
                     first++;
                 }
             }
-            next = position + size;
+            next = position + size;unsyncedBytes.addAndGet(size); report(wrote, size, startNanos);
         }
 
         @Override
         public void sync() throws IOException {
             try {
-                channel.force(false);
+                long startNanos = System.nanoTime(); long bytes = unsyncedBytes.getAndSet(0); channel.force(false); report(synced, bytes, startNanos);
             } catch (ClosedChannelException e) {
                 throw e;
             } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.tidemark.broker.loop;
 
+import io.tidemark.broker.health.SlowMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.records.FetchHandler;
@@ -301,8 +302,7 @@ class HealthOfLoopsTest {
                 new DiskPressure(room, partitions),
                 LAG_LIMIT_MS,
                 session,
-                new LagTrend(LAG_LIMIT_MS),
-                clocks);
+                new LagTrend(LAG_LIMIT_MS), clocks, new SlowMachine(MonoClock.SYSTEM));
         assertThat(whileItTurns(page).body().lines())
                 .singleElement()
                 .asString()
@@ -331,8 +331,7 @@ class HealthOfLoopsTest {
                 new DiskPressure(room, partitions),
                 LAG_LIMIT_MS,
                 session,
-                new LagTrend(LAG_LIMIT_MS),
-                clocks);
+                new LagTrend(LAG_LIMIT_MS), clocks, new SlowMachine(MonoClock.SYSTEM));
     }
 
     /** An image in which {@code leader} leads partition 0. */
