@@ -6,7 +6,7 @@ promise: >
 cluster:
   settings:
     all: {broker.session.timeout.ms: 30000}
-    broker: {replica.lag.time.max.ms: 1500}
+    broker: {replica.lag.time.max.ms: 1500, replica.slow.time.min.ms: 0}
   topics:
     - {name: orders, partitions: 1, configs: {min.insync.replicas: 2}}
 workload:

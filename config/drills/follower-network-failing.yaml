@@ -5,7 +5,7 @@ promise: >
   remaining replicas, and it returns to the ISR when the network works again.
 cluster:
   settings:
-    broker: {replica.lag.time.max.ms: 1500}
+    broker: {replica.lag.time.max.ms: 1500, replica.slow.time.min.ms: 0}
   topics:
     - {name: orders, partitions: 1, configs: {min.insync.replicas: 2}}
 workload:

@@ -1,23 +1,22 @@
-# Broker 1 leads orders-0 from the beginning. Its directory is behind FUSE; root is needed, and Python with fusepy.
+# Broker 1 leads orders-0. Its directory is behind FUSE; root is needed, and Python with fusepy. The first 30 s warm
+# up clients and brokers. The bounds leave room for a busy machine.
 name: slow-disk-leader
 promise: >
-  A leader whose disk needs a tenth of a second for each write and sync stays leader: acks are late, no leader or ISR
-  changes, and nothing is lost.
+  A leader whose disk needs a tenth of a second for each write and sync hands over to a fast replica within seconds,
+  and nothing is lost.
 cluster:
   topics:
-    - {name: orders, assignment: [[1, 2, 3], [2, 3, 1]], configs: {min.insync.replicas: 2}}
+    - {name: orders, assignment: [[1, 2, 3], [2, 1, 3]], configs: {min.insync.replicas: 2}}
 workload:
   producers:
-    - {name: steady, acks: all, rate: 200}
-    - {name: plain, acks: all, idempotent: false, rate: 50}
-    - {name: hasty, acks: 1, rate: 50}
+    - {name: steady, acks: all, rate: 100}
   consumers:
     - {name: reader}
-    - {name: group, members: 2}
 steps:
-  - {at: 3s, do: slow-disk, node: 1, delay: 100ms}
-  - {at: 10s, do: restore-disk, node: 1}
-length: 14s
+  - {at: 30s, do: slow-disk, node: 1, delay: 100ms, for: 12s}
+length: 44s
 expect:
-  changes: 0
+  changes: {least: 4}
   unavailable-ms: {most: 15000}
+expect-on-kafka:
+  changes: 0

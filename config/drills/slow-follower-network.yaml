@@ -1,9 +1,11 @@
-# A tenth of a second for a round trip, and two frames of a hundred lost, is nothing to leave the ISR for.
+# A tenth of a second for a round trip, and two frames of a hundred lost, is no reason for Kafka to shrink an ISR.
 name: slow-follower-network
 promise: >
-  A follower on a slow network that loses packets, but keeps within replica.lag.time.max.ms, stays in the ISR: acks
-  wait for it, no leader or ISR changes, and nothing is lost.
+  With replica.slow.time.min.ms=0, a follower on a slow network that keeps within replica.lag.time.max.ms stays in
+  the ISR: acks wait for it, no leader or ISR changes, and nothing is lost.
 cluster:
+  settings:
+    broker: {replica.slow.time.min.ms: 0}
   topics:
     - {name: orders, partitions: 1, configs: {min.insync.replicas: 2}}
 workload:

@@ -21,6 +21,11 @@
 #   idle        CPU in 20 s with these partitions                         (needs partitions)
 #   restart     of a broker after kill -9, 100 partitions, a quarter of --gb and all of it, until all are in sync
 #   storage     one consumer that reads 1 GB from the device; p99 of 1,000 records a second beside it, and beside compaction
+#   slow        1,000 records a second while a follower stands still for one second in two
+#   sync        a sync before each ack (flush.messages=1): latency beside bare syncs; speed and CPU beside no syncs
+#   compressed  throughput with lz4
+#   wide        throughput with 600 partitions
+#   roll        1,000 records a second with syncs, during a restart of each broker in turn and after it
 #   bare        the limit: the same bytes through plain sockets and files (no cluster)
 #
 #   --target TARGET,...  tidemark, kafka, kafka-equal (default: tidemark,kafka). kafka has Kafka's defaults: a broker is
@@ -28,7 +33,7 @@
 #                  session of Tidemark's brokers (2.5 s) and the memory options of its nodes, and is shown in columns of
 #                  its own
 #   --quick        one round, short warm-up: only checks that the script works; the figures mean little
-#   --rounds N     rounds of start, throughput, latency, consume, memory, partitions, idle and storage (default 3);
+#   --rounds N     rounds of all works but the faults and restart (default 3);
 #                  faults of a leader have five
 #   --memory N     GB left to the clusters; the script occupies the rest (default 12; 0 occupies nothing). On a machine
 #                  in use, file pages fill the memory. A fresh machine pays for the first use of each page, on many
@@ -43,7 +48,8 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$0")/../lib.sh"
 
-WORKS=(start throughput latency consume memory kill pause term controller partitions idle restart storage bare)
+WORKS=(start throughput latency consume memory kill pause term controller partitions idle restart storage
+  slow sync compressed wide roll bare)
 # Below the range from which the system takes ports for outgoing connections.
 TIDEMARK_PORT=26092
 KAFKA_PORT=26192
@@ -343,6 +349,10 @@ for ((round = 1; round <= rounds; round++)); do
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" storage
+  done
+  for target in "${targets[@]}"; do
+    session "$round" "$target" slow sync compressed wide
+    session "$round" "$target" roll
   done
 done
 for target in "${targets[@]}"; do

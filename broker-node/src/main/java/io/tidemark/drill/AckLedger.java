@@ -1,5 +1,7 @@
 package io.tidemark.drill;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 
 /**
@@ -10,9 +12,13 @@ public final class AckLedger {
     /** The offset of an acknowledgement without one: a broker may omit the offset of a repeated batch. */
     public static final long UNKNOWN_OFFSET = -1;
 
+    /** The time that one record waited for its acknowledgement, and when it was sent, by the wall clock. */
+    public record Delay(long sentMs, long micros) {}
+
     private final TreeMap<Long, Long> offsetByNumber = new TreeMap<>();
     private final TreeMap<Long, Long> nanosByNumber = new TreeMap<>();
     private long failed;
+    private final List<Delay> delays = new ArrayList<>();
     private long lastNanos;
     private long longestGapNanos;
     private boolean started;
@@ -23,6 +29,14 @@ public final class AckLedger {
         nanosByNumber.put(number, nowNanos);
         gapEndsAt(nowNanos);
         started = true;
+    }
+
+    synchronized void waited(Delay delay) {
+        delays.add(delay);
+    }
+
+    public synchronized List<Delay> delays() {
+        return List.copyOf(delays);
     }
 
     /** Discards the gaps measured so far, which belong to the start of the load. */

@@ -163,12 +163,15 @@ public final class SteadyWriter {
 
     private void send(long number) {
         String key = Long.toString(number);
+        long sentMs = System.currentTimeMillis();
+        long sentNanos = System.nanoTime();
         producer.send(
                 new ProducerRecord<>(partition.topic(), partition.partition(), key, "record " + key + FILLER),
                 (metadata, exception) -> {
                     if (exception == null) {
                         long offset = metadata.hasOffset() ? metadata.offset() : AckLedger.UNKNOWN_OFFSET;
                         ledger.acked(number, offset, System.nanoTime());
+                        ledger.waited(new AckLedger.Delay(sentMs, (System.nanoTime() - sentNanos) / 1_000));
                     } else {
                         ledger.failed();
                     }

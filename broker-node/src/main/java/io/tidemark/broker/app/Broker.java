@@ -1,6 +1,5 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.controllers.AlterPartitionSender;
@@ -10,6 +9,7 @@ import io.tidemark.broker.group.GroupSettings;
 import io.tidemark.broker.group.Groups;
 import io.tidemark.broker.health.CleanerMetrics;
 import io.tidemark.broker.health.DiskPressure;
+import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.log.DiskRoom;
 import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.log.LogStore;
@@ -251,7 +251,8 @@ public final class Broker {
                 new Upkeep(config, threads, storage.directory(), room, partitions, hosts, health.clocks(), fatal);
         upkeep.start(() -> known.keep(false), this::compareHistorySoon, lease, health.trend(), this::keepRoom);
         cleaner.start(hosts, upkeep::soundTime);
-        heartbeats.awaitUnfenced();threads.punctually(SlowMachine.BEAT_MS, health.machine()::beat);
+        heartbeats.awaitUnfenced();
+        threads.punctually(SlowMachine.BEAT_MS, health.machine()::beat);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.health.BrokerMetrics;
 import io.tidemark.broker.health.CleanerMetrics;
@@ -14,6 +13,7 @@ import io.tidemark.broker.health.ProblemsPage;
 import io.tidemark.broker.health.RecoveryProgress;
 import io.tidemark.broker.health.ServerMetrics;
 import io.tidemark.broker.health.SessionWatch;
+import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.health.WarningsPage;
 import io.tidemark.broker.health.WhyPage;
 import io.tidemark.broker.loop.MonoClock;
@@ -65,7 +65,8 @@ final class BrokerHealth {
     private final SessionWatch session;
     private final MetadataWatch metadata = new MetadataWatch();
     private final LagTrend trend;
-    private final ClockWatch clocks = new ClockWatch();private final SlowMachine machine = new SlowMachine(MonoClock.SYSTEM);
+    private final ClockWatch clocks = new ClockWatch();
+    private final SlowMachine machine = new SlowMachine(MonoClock.SYSTEM);
     private final Departures departures = new Departures(ZoneId.systemDefault());
     private volatile boolean fencedByController = true;
     private volatile boolean stopping;
@@ -97,9 +98,11 @@ final class BrokerHealth {
         return new BrokerHealth(config, server, false);
     }
 
-    SlowMachine machine() { return machine; }
+    SlowMachine machine() {
+        return machine;
+    }
 
-RecoveryProgress recovery() {
+    RecoveryProgress recovery() {
         return recovery;
     }
 
@@ -140,7 +143,9 @@ RecoveryProgress recovery() {
                         disk,
                         config.replication().lagTimeMaxMs(),
                         session,
-                        trend, clocks, machine));
+                        trend,
+                        clocks,
+                        machine));
         server.add(disk);
         server.add(cleaner);
         server.ready(() -> readiness(image.get(), brokerEpoch.getAsLong(), lease, MonoClock.SYSTEM.now()));

@@ -32,7 +32,8 @@ final class BrokerThreads {
         this.blocking = pool(BLOCKING, "blocking");
         this.syncs = pool(SYNCS, "sync");
         this.readers = pool(READERS, "reader");
-        this.isrChanges = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons(prefix + "isr"), new ThreadPoolExecutor.DiscardPolicy());
+        this.isrChanges = new ScheduledThreadPoolExecutor(
+                1, Threads.numberedDaemons(prefix + "isr"), new ThreadPoolExecutor.DiscardPolicy());
         this.scheduler = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons(prefix + "scheduler"));
         this.cleaner = new ScheduledThreadPoolExecutor(
                 1, Threads.numberedDaemons(prefix + "cleaner"), new ThreadPoolExecutor.DiscardPolicy());
@@ -64,9 +65,11 @@ final class BrokerThreads {
     }
 
     /** Like {@link #every}, on a thread that never waits for the disk. {@code work} must not block either. */
-void punctually(long periodMs, Runnable work) { isrChanges.scheduleWithFixedDelay(work, periodMs, periodMs, TimeUnit.MILLISECONDS); }
+    void punctually(long periodMs, Runnable work) {
+        isrChanges.scheduleWithFixedDelay(work, periodMs, periodMs, TimeUnit.MILLISECONDS);
+    }
 
-/** Runs a task on the thread for compaction after a delay, unless that thread has been stopped. */
+    /** Runs a task on the thread for compaction after a delay, unless that thread has been stopped. */
     void onCleaner(long delayNanos, Runnable task) {
         cleaner.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }

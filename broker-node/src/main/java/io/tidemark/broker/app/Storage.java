@@ -1,10 +1,10 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.disk.BootEvidence;
 import io.tidemark.broker.disk.RealDisk;
 import io.tidemark.broker.disk.RocksDbIndex;
 import io.tidemark.broker.health.RecoveryProgress;
+import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.log.DataDirectory;
 import io.tidemark.broker.log.Disk;
 import io.tidemark.broker.log.LogSettings;

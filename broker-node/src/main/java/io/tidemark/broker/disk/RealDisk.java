@@ -1,8 +1,5 @@
 package io.tidemark.broker.disk;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import io.tidemark.broker.log.Disk;
 import io.tidemark.broker.log.LostWritesException;
 import io.tidemark.broker.log.UnreadableException;
@@ -22,6 +19,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -30,18 +30,28 @@ import java.util.stream.Stream;
  */
 public final class RealDisk implements Disk {
     /** The duration of larger writes and syncs says more about their size than about the disk. */
-private static final int SMALL_BYTES = 1 << 20;
+    private static final int SMALL_BYTES = 1 << 20;
 
-private final Set<StandardOpenOption> access; private final LongConsumer wrote; private final LongConsumer synced;
+    private final Set<StandardOpenOption> access;
+    private final LongConsumer wrote;
+    private final LongConsumer synced;
 
-public RealDisk() { this(ms -> {}, ms -> {}); }
+    public RealDisk() {
+        this(ms -> {}, ms -> {});
+    }
 
-/** The two listeners receive the duration of each small write and sync in milliseconds, on any thread. */
-public RealDisk(LongConsumer wrote, LongConsumer synced) { this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), wrote, synced); }
+    /** The two listeners receive the duration of each small write and sync in milliseconds, on any thread. */
+    public RealDisk(LongConsumer wrote, LongConsumer synced) {
+        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), wrote, synced);
+    }
 
-private RealDisk(Set<StandardOpenOption> access, LongConsumer wrote, LongConsumer synced) { this.access = access; this.wrote = wrote; this.synced = synced; }
+    private RealDisk(Set<StandardOpenOption> access, LongConsumer wrote, LongConsumer synced) {
+        this.access = access;
+        this.wrote = wrote;
+        this.synced = synced;
+    }
 
-/** For tools that only read: files can then belong to another user, or to a read-only copy. */
+    /** For tools that only read: files can then belong to another user, or to a read-only copy. */
     public static RealDisk readOnly() {
         return new RealDisk(Set.of(StandardOpenOption.READ), ms -> {}, ms -> {});
     }
@@ -170,9 +180,13 @@ private RealDisk(Set<StandardOpenOption> access, LongConsumer wrote, LongConsume
         }
     }
 
-    private static void report(LongConsumer listener, long bytes, long startNanos) { if (bytes <= SMALL_BYTES) { listener.accept(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos)); } }
+    private static void report(LongConsumer listener, long bytes, long startNanos) {
+        if (bytes <= SMALL_BYTES) {
+            listener.accept(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        }
+    }
 
-/** An open file. All writes come from one thread; reads and syncs may come from others. */
+    /** An open file. All writes come from one thread; reads and syncs may come from others. */
     private final class ChannelFile implements File {
         private final Path path;
         private final FileChannel channel;
@@ -181,7 +195,7 @@ private RealDisk(Set<StandardOpenOption> access, LongConsumer wrote, LongConsume
          */
         private long next = -1;
 
-private final AtomicLong unsyncedBytes = new AtomicLong();
+        private final AtomicLong unsyncedBytes = new AtomicLong();
 
         ChannelFile(Path path, FileChannel channel) {
             this.path = path;
@@ -213,7 +227,8 @@ private final AtomicLong unsyncedBytes = new AtomicLong();
 
         @Override
         public void write(ByteBuffer[] sources, long position) throws IOException {
-            long startNanos = System.nanoTime();if (position != next) {
+            long startNanos = System.nanoTime();
+            if (position != next) {
                 channel.position(position);
             }
             next = -1;
@@ -226,13 +241,18 @@ private final AtomicLong unsyncedBytes = new AtomicLong();
                     first++;
                 }
             }
-            next = position + size;unsyncedBytes.addAndGet(size); report(wrote, size, startNanos);
+            next = position + size;
+            unsyncedBytes.addAndGet(size);
+            report(wrote, size, startNanos);
         }
 
         @Override
         public void sync() throws IOException {
             try {
-                long startNanos = System.nanoTime(); long bytes = unsyncedBytes.getAndSet(0); channel.force(false); report(synced, bytes, startNanos);
+                long startNanos = System.nanoTime();
+                long bytes = unsyncedBytes.getAndSet(0);
+                channel.force(false);
+                report(synced, bytes, startNanos);
             } catch (ClosedChannelException e) {
                 throw e;
             } catch (IOException e) {

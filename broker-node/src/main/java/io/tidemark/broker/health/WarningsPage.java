@@ -28,7 +28,8 @@ public final class WarningsPage implements Page {
     private final long lagLimitMs;
     private final SessionWatch session;
     private final LagTrend trend;
-    private final ClockWatch clocks;private final SlowMachine machine;
+    private final ClockWatch clocks;
+    private final SlowMachine machine;
 
     /** @param lagLimitMs {@code replica.lag.time.max.ms} */
     public WarningsPage(
@@ -38,7 +39,9 @@ public final class WarningsPage implements Page {
             long lagLimitMs,
             SessionWatch session,
             LagTrend trend,
-            ClockWatch clocks, SlowMachine machine) { this.machine = machine;
+            ClockWatch clocks,
+            SlowMachine machine) {
+        this.machine = machine;
         this.partitions = partitions;
         this.directory = directory;
         this.disk = disk;
@@ -51,7 +54,8 @@ public final class WarningsPage implements Page {
     @Override
     public Answer answer(Map<String, String> query) {
         List<String> lines = new ArrayList<>();
-        lines.addAll(machine.warnings());ofPartitions(lines);
+        lines.addAll(machine.warnings());
+        ofPartitions(lines);
         lines.addAll(trend.warnings());
         session(lines);
         clocks.warning(System.currentTimeMillis(), MonoClock.SYSTEM.now()).ifPresent(lines::add);

@@ -30,10 +30,17 @@ public final class WhyPage implements Page {
     private final int brokerId;
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
-    private final Departures departures;private final SlowMachine machine;
+    private final Departures departures;
+    private final SlowMachine machine;
 
     /** @param departures as far as this broker has received the entries about them */
-    public WhyPage(int brokerId, Supplier<ClusterImage> image, Partitions partitions, Departures departures, SlowMachine machine) { this.machine = machine;
+    public WhyPage(
+            int brokerId,
+            Supplier<ClusterImage> image,
+            Partitions partitions,
+            Departures departures,
+            SlowMachine machine) {
+        this.machine = machine;
         this.brokerId = brokerId;
         this.image = image;
         this.partitions = partitions;
@@ -70,12 +77,17 @@ public final class WhyPage implements Page {
                     .with(ROLE, "none");
         }
         Absences absences = departures.in(cluster);
-        if (json) { Map<String, Object> facts = ExplanationJson.of(topic, partition, brokerId, standing, absences); facts.put("slowBy", machine.warnings()); return Answer.json(200, facts).with(ROLE, standing.role()); }
-StringBuilder text = new StringBuilder(ExplanationText.of(name, brokerId, standing, absences));
-machine.warnings().forEach(line -> text.append("  ").append(line).append('\n'));
-return Answer.text(200, text.toString()).with(ROLE, standing.role()); }
+        if (json) {
+            Map<String, Object> facts = ExplanationJson.of(topic, partition, brokerId, standing, absences);
+            facts.put("slowBy", machine.warnings());
+            return Answer.json(200, facts).with(ROLE, standing.role());
+        }
+        StringBuilder text = new StringBuilder(ExplanationText.of(name, brokerId, standing, absences));
+        machine.warnings().forEach(line -> text.append("  ").append(line).append('\n'));
+        return Answer.text(200, text.toString()).with(ROLE, standing.role());
+    }
 
-/** Returns null if this broker has no replica of the partition. */
+    /** Returns null if this broker has no replica of the partition. */
     private Standing standing(PartitionId id) {
         List<PartitionLoop> home = List.of(partitions.loopOf(id));
         return OnLoops.ask(

@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
 public final class BenchMain implements Callable<Integer> {
     private static final int PARTITIONS = 6;
     private static final int MANY_PARTITIONS = 1000;
+    private static final int WIDE_PARTITIONS = 600;
     private static final int IDLE_SECONDS = 20;
     private static final String TOPIC_1000 = "bench-1000";
     private static final String TOPIC_100 = "bench-100";
@@ -126,18 +127,41 @@ public final class BenchMain implements Callable<Integer> {
             }
             case "restart" -> restart();
             case "storage" -> new StorageWork(bootstrap, servers, data, seconds).run(bytes(measuredGb), figures);
+            case "sync" ->
+                new SyncWork(bootstrap, servers, data, seconds).run(bytes(warmUpGb / 10), bytes(measuredGb), figures);
+            case "slow" -> new Disturbed(bootstrap, servers, seconds).slowFollower(figures);
+            case "roll" -> new Disturbed(bootstrap, servers, seconds).roll(figures);
+            case "compressed" ->
+                add(
+                        Figure.COMPRESSED,
+                        Figure.COMPRESSED_CPU,
+                        writer(work, PARTITIONS).compressed(work, bytes(warmUpGb / 10), bytes(measuredGb)));
+            case "wide" ->
+                add(
+                        Figure.WIDE,
+                        Figure.WIDE_CPU,
+                        writer(work, WIDE_PARTITIONS).run(work, 1000, bytes(warmUpGb / 10), bytes(measuredGb)));
             case "bare" -> bare();
             case "self-check" -> selfCheck();
             default -> throw new DrillException("unknown work");
         }
     }
 
-    private void throughput(String topic, int recordSize, double share, Figure cpu) {
+    private Throughput writer(String topic, int partitions) {
         try (Topics topics = new Topics(bootstrap)) {
-            topics.createReplicated(topic, PARTITIONS);
+            topics.createReplicated(topic, partitions);
         }
-        Throughput.Outcome outcome = new Throughput(bootstrap, servers)
-                .run(topic, recordSize, bytes(warmUpGb * share), bytes(measuredGb * share));
+        return new Throughput(bootstrap, servers);
+    }
+
+    private void add(Figure rate, Figure cpu, Throughput.Outcome outcome) {
+        figures.add(rate, outcome.megabytesPerSecond());
+        figures.add(cpu, outcome.cpuSecondsPerGb());
+    }
+
+    private void throughput(String topic, int recordSize, double share, Figure cpu) {
+        Throughput.Outcome outcome =
+                writer(topic, PARTITIONS).run(topic, recordSize, bytes(warmUpGb * share), bytes(measuredGb * share));
         if (cpu == Figure.CPU_1000) {
             figures.add(Figure.THROUGHPUT_1000, outcome.megabytesPerSecond());
         } else {

@@ -34,6 +34,16 @@ final class Latency {
 
     /** Ends earlier if {@code goOn}, which must not block, returns false. */
     double[] run(String topic, int warmUpSeconds, int seconds, BooleanSupplier goOn) {
+        return sorted(inOrder(topic, warmUpSeconds, () -> {}, seconds, goOn), 0);
+    }
+
+    /** Returns the latencies without the first {@code skipped} ones, sorted. */
+    static double[] sorted(double[] inOrder, int skipped) {
+        return Arrays.stream(inOrder).skip(skipped).sorted().toArray();
+    }
+
+    /** Returns the latencies in the order of the records. {@code warm} runs after the warm-up. */
+    double[] inOrder(String topic, int warmUpSeconds, Runnable warm, int seconds, BooleanSupplier goOn) {
         Map<String, Object> settings = Map.of(
                 ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
                 bootstrap,
@@ -46,6 +56,7 @@ final class Latency {
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             send(producer, topic, warmUpSeconds * 1000, goOn);
+            warm.run();
             return send(producer, topic, seconds * 1000, goOn);
         }
     }
@@ -78,7 +89,7 @@ final class Latency {
         if (failure.get() != null) {
             throw new DrillException("a record was not acked: " + failure.get(), failure.get());
         }
-        return Arrays.stream(latencies, 0, i).sorted().toArray();
+        return Arrays.copyOf(latencies, i);
     }
 
     private static void awaitTime(long due) {

@@ -15,7 +15,8 @@ record Mark(Kind kind, double limit) {
         ZERO,
         RATIO_AT_LEAST,
         RATIO_AT_MOST,
-        OWN_AT_MOST
+        OWN_AT_MOST,
+        OWN_AT_LEAST
     }
 
     static Mark atLeast(double ratio) {
@@ -31,11 +32,16 @@ record Mark(Kind kind, double limit) {
         return new Mark(Kind.OWN_AT_MOST, value);
     }
 
+    static Mark ownAtLeast(double value) {
+        return new Mark(Kind.OWN_AT_LEAST, value);
+    }
+
     /** True if the target is reached. NaN, which stands for a value that was not measured, reaches no target. */
     boolean isReached(double tidemark, double kafka) {
         return switch (kind) {
             case NONE -> true;
             case ZERO -> tidemark == 0;
+            case OWN_AT_LEAST -> tidemark >= limit;
             case OWN_AT_MOST -> tidemark <= limit;
             case RATIO_AT_LEAST -> tidemark / kafka >= limit;
             case RATIO_AT_MOST -> tidemark / kafka <= limit;
@@ -47,6 +53,7 @@ record Mark(Kind kind, double limit) {
         return switch (kind) {
             case NONE -> "";
             case ZERO -> "0";
+            case OWN_AT_LEAST -> String.format(Locale.ROOT, "own >= %.1f", limit);
             case OWN_AT_MOST -> String.format(Locale.ROOT, "own <= %.1f", limit);
             case RATIO_AT_LEAST -> String.format(Locale.ROOT, ">= %.2f", limit);
             case RATIO_AT_MOST -> String.format(Locale.ROOT, "<= %.2f", limit);

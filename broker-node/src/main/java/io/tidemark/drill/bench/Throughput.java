@@ -2,6 +2,8 @@ package io.tidemark.drill.bench;
 
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Servers;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,27 +45,53 @@ final class Throughput {
 
     /** Writes {@code warmUp} bytes, then measures {@code measured} bytes; throws DrillException if a record fails. */
     Outcome run(String topic, int recordSize, long warmUp, long measured) {
+        return run(topic, "none", noise(recordSize), warmUp, measured);
+    }
+
+    /** Writes records of 1000 B with lz4. Half of each is random and differs from the others in its batch. */
+    Outcome compressed(String topic, long warmUp, long measured) {
+        Random random = new Random(1);
+        byte[][] values = new byte[1024][];
+        Arrays.setAll(values, i -> {
+            byte[] half = new byte[500];
+            random.nextBytes(half);
+            return Arrays.copyOf(half, 1000);
+        });
+        return run(topic, "lz4", values, warmUp, measured);
+    }
+
+    private static byte[][] noise(int recordSize) {
+        byte[][] values = new byte[1][recordSize];
+        new Random(recordSize).nextBytes(values[0]);
+        return values;
+    }
+
+    private Outcome run(String topic, String compression, byte[][] values, long warmUp, long measured) {
+        Map<String, Object> settings = new HashMap<>(settings(bootstrap));
+        settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression);
         try (KafkaProducer<byte[], byte[]> producer =
-                new KafkaProducer<>(settings(bootstrap), new ByteArraySerializer(), new ByteArraySerializer())) {
-            write(producer, topic, recordSize, warmUp);
+                new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            write(producer, topic, values, warmUp);
             double cpuBefore = servers.cpuSeconds();
             long start = System.nanoTime();
-            long records = write(producer, topic, recordSize, measured);
+            long records = write(producer, topic, values, measured);
             double seconds = (System.nanoTime() - start) / 1e9;
             double cpu = servers.cpuSeconds() - cpuBefore;
-            double bytes = (double) records * recordSize;
+            double bytes = (double) records * values[0].length;
             return new Outcome(records / seconds, bytes / 1e6 / seconds, cpu / (bytes / 1e9));
         }
     }
 
     /** Writes so many bytes and returns the number of records, all acknowledged. */
     static long write(KafkaProducer<byte[], byte[]> producer, String topic, int recordSize, long bytes) {
-        byte[] value = new byte[recordSize];
-        new Random(recordSize).nextBytes(value);
+        return write(producer, topic, noise(recordSize), bytes);
+    }
+
+    private static long write(KafkaProducer<byte[], byte[]> producer, String topic, byte[][] values, long bytes) {
         AtomicReference<Exception> failure = new AtomicReference<>();
-        long records = bytes / recordSize;
+        long records = bytes / values[0].length;
         for (long i = 0; i < records && failure.get() == null; i++) {
-            producer.send(new ProducerRecord<>(topic, value), (metadata, exception) -> {
+            producer.send(new ProducerRecord<>(topic, values[(int) (i % values.length)]), (metadata, exception) -> {
                 if (exception != null) {
                     failure.compareAndSet(null, exception);
                 }

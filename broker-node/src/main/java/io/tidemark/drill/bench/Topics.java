@@ -50,10 +50,14 @@ final class Topics implements AutoCloseable {
      * may have succeeded. Throws DrillException after 60 s.
      */
     void create(String topic, int partitions, int replicas, Map<String, String> configs) {
+        create(new NewTopic(topic, partitions, (short) replicas).configs(configs));
+    }
+
+    private void create(NewTopic topic) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!isCreated(new NewTopic(topic, partitions, (short) replicas).configs(configs))) {
+        while (!isCreated(topic)) {
             if (System.nanoTime() > deadline) {
-                throw new DrillException("topic " + topic + " was not created within 60 s");
+                throw new DrillException("topic " + topic.name() + " was not created within 60 s");
             }
         }
     }
@@ -82,6 +86,17 @@ final class Topics implements AutoCloseable {
     void createReplicated(String topic, int partitions) {
         awaitBrokers();
         create(topic, partitions, BROKERS, Map.of("min.insync.replicas", "2"));
+        awaitInSync(topic);
+    }
+
+    /** Like {@link #createReplicated}, with these replicas for each partition. */
+    void createAssigned(String topic, Map<Integer, List<Integer>> replicas) {
+        awaitBrokers();
+        create(new NewTopic(topic, replicas).configs(Map.of("min.insync.replicas", "2")));
+        awaitInSync(topic);
+    }
+
+    void awaitInSync(String topic) {
         await(
                 topic,
                 "all replicas in sync",

@@ -20,6 +20,9 @@ public enum Measure {
     CHANGES("changes", Bound.ANY, "changes of leader or ISR since the topics were created"),
     TAKE_OVERS("take-overs", Bound.ANY, "elections of an active controller since the topics were created"),
     UNAVAILABLE_MS("unavailable-ms", Bound.ANY, "longest time from one ack to the next (acks=all) in a partition"),
+    SLOWEST_ACK_MS("slowest-ack-ms", Bound.ANY, "longest wait of a record for its ack (acks=all) during the faults"),
+    P99_BEFORE_US("p99-before-us", Bound.ANY, "p99 of that wait in the ten seconds before the first fault"),
+    P99_US("p99-us", Bound.ANY, "p99 of that wait during the faults, without their first second"),
     FULL_ISR_MS("full-isr-ms", Bound.ANY, "time from the last repair until all replicas were in sync");
 
     private final String key;
@@ -50,7 +53,7 @@ public enum Measure {
     /** True if each partition has a value of its own. */
     boolean isByPartition() {
         return switch (this) {
-            case DIED, REPLICAS_DIFFER, METADATA_DIFFERS, TAKE_OVERS -> false;
+            case DIED, REPLICAS_DIFFER, METADATA_DIFFERS, TAKE_OVERS, SLOWEST_ACK_MS, P99_BEFORE_US, P99_US -> false;
             default -> true;
         };
     }

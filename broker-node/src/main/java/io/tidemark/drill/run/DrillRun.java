@@ -3,6 +3,7 @@ package io.tidemark.drill.run;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.ReadRecord;
 import io.tidemark.drill.Waiting;
+import io.tidemark.drill.judge.AckDelays;
 import io.tidemark.drill.judge.Availability;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
@@ -190,6 +191,7 @@ final class DrillRun {
         }
         found.putAll(PartitionMeasures.together(
                 shown.values().stream().map(DrillOutcome.Partition::found).toList()));
+        found.putAll(AckDelays.of(load.delays(), faults));
         examples.putAll(reckoning.examples());
         found.put(Measure.DIED, (long) injector.died().size());
         List<TakeOver> takeOvers =

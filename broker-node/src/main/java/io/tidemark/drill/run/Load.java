@@ -104,6 +104,14 @@ final class Load {
                 .sum();
     }
 
+    /** Returns the delays of all acknowledgements with acks=all. */
+    List<AckLedger.Delay> delays() {
+        return writings.stream()
+                .filter(writing -> writing.plan.promises())
+                .flatMap(writing -> writing.ledger.delays().stream())
+                .toList();
+    }
+
     /** True if a producer with acks=all still writes to the partition; one with a count may have finished. */
     boolean writes(TopicPartition partition) {
         return writings.stream()

@@ -1,6 +1,5 @@
 package io.tidemark.broker.loop;
 
-import io.tidemark.broker.health.SlowMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.records.FetchHandler;
@@ -14,6 +13,7 @@ import io.tidemark.broker.health.LagTrend;
 import io.tidemark.broker.health.LoopsAlive;
 import io.tidemark.broker.health.ProblemsPage;
 import io.tidemark.broker.health.SessionWatch;
+import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.health.WarningsPage;
 import io.tidemark.broker.log.DataDirectory;
 import io.tidemark.broker.log.DiskRoom;
@@ -302,7 +302,9 @@ class HealthOfLoopsTest {
                 new DiskPressure(room, partitions),
                 LAG_LIMIT_MS,
                 session,
-                new LagTrend(LAG_LIMIT_MS), clocks, new SlowMachine(MonoClock.SYSTEM));
+                new LagTrend(LAG_LIMIT_MS),
+                clocks,
+                new SlowMachine(MonoClock.SYSTEM));
         assertThat(whileItTurns(page).body().lines())
                 .singleElement()
                 .asString()
@@ -331,7 +333,9 @@ class HealthOfLoopsTest {
                 new DiskPressure(room, partitions),
                 LAG_LIMIT_MS,
                 session,
-                new LagTrend(LAG_LIMIT_MS), clocks, new SlowMachine(MonoClock.SYSTEM));
+                new LagTrend(LAG_LIMIT_MS),
+                clocks,
+                new SlowMachine(MonoClock.SYSTEM));
     }
 
     /** An image in which {@code leader} leads partition 0. */
