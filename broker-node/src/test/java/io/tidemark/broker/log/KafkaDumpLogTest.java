@@ -36,9 +36,9 @@ class KafkaDumpLogTest {
                     .containsSubsequence(
                             "key: b payload: kept", "key: a payload: new", "key: c", "key: d payload: active")
                     .doesNotContain("payload: old", "isvalid: false", "invalid bytes");
-            // The tool passes over a file of this name in Kafka's own directories, too. EpochHistoryOracleTest has
-            // Kafka read it.
-            assertThat(output).contains("Ignoring unknown file " + epochs);
+            // The tool does not know this file, in Kafka's own directories either. Kafka's broker reads it.
+assertThat(new LeaderEpochCheckpointFile(epochs.toFile(), new LogDirFailureChannel(1)).read()).containsExactly(new EpochEntry(0, 0), new EpochEntry(1, 3));
+assertThat(output).contains("Ignoring unknown file " + epochs);
         }
     }
 }
