@@ -253,6 +253,8 @@
             <compilerArgs>
               <arg>-Werror</arg>
               <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
+              <!-- Otherwise the JVM generates code at the first use of each concatenation, as during a failover. -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-sources/.*</arg>

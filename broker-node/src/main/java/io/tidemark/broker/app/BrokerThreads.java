@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class BrokerThreads {
     private static final int BLOCKING = 16;
     private static final int READERS = 4;
-    private static final int SYNCS = Integer.getInteger("x.syncs", 8);
+    private static final int SYNCS = 8;
     private static final long PATIENCE_MS = 10_000;
 
     private final String prefix;

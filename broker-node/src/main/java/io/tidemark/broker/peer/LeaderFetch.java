@@ -53,7 +53,7 @@ final class LeaderFetch {
     private static final long MAX_BACKOFF_MS = 500;
 
     /** The longest time for which a sync may delay the fetches of other partitions. */
-    private static final long SYNC_PATIENCE_MS = Integer.getInteger("x.patience", 5);
+    private static final long SYNC_PATIENCE_MS = 5;
 
     private final int leader;
     private final PartitionLoop loop;

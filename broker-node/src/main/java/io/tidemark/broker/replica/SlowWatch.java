@@ -10,7 +10,7 @@ import java.util.List;
  * (B24, B25). It allocates nothing while all keep up. Times are monotonic milliseconds.
  */
 final class SlowWatch {
-    /** A leader is not judged in the first moments of its epoch, which are the busiest. */
+    /** No replica is judged at the start of a leader epoch, while followers connect, truncate and store the epoch. */
     private static final long SETTLE_MS = 10_000;
 
     /** A leader whose hand-over has not happened asks again after this time. */
@@ -21,7 +21,7 @@ final class SlowWatch {
 
     private final LeaderState leader;
     private final LogView log;
-    private final long leastBoundMs;
+    private final long leastBoundMs;private final long settledMs;
     private final UsualDelay usual;
     private final LeaderPace pace;
 
@@ -42,7 +42,7 @@ final class SlowWatch {
         this.leastBoundMs = leader.settings().slowTimeMinMs();
         this.usual = new UsualDelay(leastBoundMs);
         this.pace = new LeaderPace(leastBoundMs, nowMs);
-        this.handOverFromMs = nowMs + SETTLE_MS;
+        this.settledMs = nowMs + SETTLE_MS; this.handOverFromMs = settledMs;
         this.lookedTo = log.writtenEnd();
         membersChanged(nowMs);
     }
@@ -167,7 +167,7 @@ final class SlowWatch {
             return Long.MAX_VALUE;
         }
         if (replica.follower != null) {
-            return replica.lateness.exceedsAtMs(usual.toleranceMs(), usual.boundMs());
+            return Math.max(settledMs, replica.lateness.exceedsAtMs(usual.toleranceMs(), usual.boundMs()));
         }
         // Healthy disks have a slow sync now and then.
         long boundMs = usual.boundMs() * (replica.lateness.row() < 2 ? 10 : 1);

@@ -19,12 +19,10 @@ final class UsualDelay {
 
     UsualDelay(long leastBoundMs) {
         this.leastBoundMs = leastBoundMs;
-        // At the start of a leader epoch, followers connect, truncate and store the epoch.
-        this.peakMs = 4.0 * leastBoundMs;
     }
 
     void add(long sampleMs, long nowMs) {
-        double faded = samples == 0 ? peakMs : peakMs / (1 + (nowMs - sampledMs) / PEAK_MEMORY_MS);
+        double faded = samples == 0 ? 0 : peakMs / (1 + (nowMs - sampledMs) / PEAK_MEMORY_MS);
         peakMs = Math.max(faded, sampleMs);
         sampledMs = nowMs;
         samples = Math.min(SAMPLES, samples + 1);
@@ -46,6 +44,6 @@ final class UsualDelay {
 
     /** A replica is slow if it was late for this long, with one record or with several in a row. */
     long boundMs() {
-        return Math.max(leastBoundMs, (long) (3 * peakMs));
+        return Math.max(leastBoundMs, (long) Math.max(3 * peakMs, 20 * meanMs));
     }
 }

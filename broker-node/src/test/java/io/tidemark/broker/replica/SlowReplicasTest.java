@@ -227,7 +227,7 @@ class SlowReplicasTest {
         delayMs[3] = 400;
         start("", "", "");
         assertThat(changes).isEmpty();
-        stall(3, 1_500);
+        stall(3, 3_500);
         assertThat(changes).containsExactly("[1, 2]");
     }
 
