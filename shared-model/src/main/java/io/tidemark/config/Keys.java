@@ -130,6 +130,10 @@ public final class Keys {
                         .says(
                                 "Least time in milliseconds for which one replica may delay the others before it leaves the"
                                         + " ISR early; 0 keeps slow followers and leaders."),
+                number("broker.warm.up.max.ms", 5_000, 0, 30_000)
+                        .says(
+                                "Longest time in milliseconds for which a broker replicates after a clean restart before it"
+                                        + " joins an ISR."),
                 integer("replica.fetch.wait.max.ms", 500, 1, MAX_INT)
                         .says(
                                 "Longest time in milliseconds that a follower's fetch waits at the leader; at most half of"

@@ -5,6 +5,7 @@ package io.tidemark.config;
  *
  * @param lagTimeMaxMs time after which a follower that has not caught up leaves the ISR (B7)
  * @param slowTimeMinMs least time for which one replica may hold back the others before it counts as slow; 0 for never
+ * @param warmUpMaxMs longest time for which a broker replicates after a clean restart before it asks to be unfenced
  * @param fetchWaitMaxMs longest time that a follower's fetch waits at the leader; at most half of {@code lagTimeMaxMs}
  * @param fetchMinBytes bytes for which a follower's fetch waits
  * @param fetchMaxBytes limit of a response for each partition; one batch is always sent
@@ -15,6 +16,7 @@ package io.tidemark.config;
 public record ReplicationConfig(
         long lagTimeMaxMs,
         long slowTimeMinMs,
+        long warmUpMaxMs,
         int fetchWaitMaxMs,
         int fetchMinBytes,
         int fetchMaxBytes,
@@ -32,6 +34,7 @@ public record ReplicationConfig(
         return new ReplicationConfig(
                 lag,
                 reader.number("replica.slow.time.min.ms"),
+                reader.number("broker.warm.up.max.ms"),
                 wait,
                 reader.integer("replica.fetch.min.bytes"),
                 reader.integer("replica.fetch.max.bytes"),

@@ -70,7 +70,7 @@ class ShippedConfigTest {
                 BrokerConfig.from(new ConfigReader("required", requiredOnly(values("broker.properties"))));
         assertThat(broker.session()).isEqualTo(new SessionConfig(250, 2_500));
         assertThat(broker.replication())
-                .isEqualTo(new ReplicationConfig(30_000, 100, 500, 1, 1_048_576, 10_485_760, 1_000, 5_000));
+                .isEqualTo(new ReplicationConfig(30_000, 100, 5_000, 500, 1, 1_048_576, 10_485_760, 1_000, 5_000));
         assertThat(broker.topicDefaults()).isEqualTo(new TopicDefaults(1, 1, 1));
         assertThat(broker.autoTopicCreation()).isEqualTo(new AutoTopicCreation(true, -1, -1));
         assertThat(broker.log())

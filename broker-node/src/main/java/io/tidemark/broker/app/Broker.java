@@ -243,14 +243,19 @@ public final class Broker {
         }
         known.keep(true);
         publisher.removeStrays(unknownTopics);
-        link.heartbeats(heartbeats::next, (answer, sent) -> {
-            heartbeats.answered(answer, sent);
-            failures.controllerAnswered(answer.term());
-        });
         Upkeep upkeep =
                 new Upkeep(config, threads, storage.directory(), room, partitions, hosts, health.clocks(), fatal);
         upkeep.start(() -> known.keep(false), this::compareHistorySoon, lease, health.trend(), this::keepRoom);
         cleaner.start(hosts, upkeep::soundTime);
+        if (storage.previousBrokerEpoch() >= 0 && !storage.logs().isEmpty()) {
+            // After a crash, the missing replicas matter more than latency.
+            new WarmUp(config.nodeId(), partitions, publisher::image, () -> stopping)
+                    .run(config.replication().warmUpMaxMs());
+        }
+        link.heartbeats(heartbeats::next, (answer, sent) -> {
+            heartbeats.answered(answer, sent);
+            failures.controllerAnswered(answer.term());
+        });
         heartbeats.awaitUnfenced();
         threads.punctually(SlowMachine.BEAT_MS, health.machine()::beat);
     }

@@ -21,7 +21,8 @@ final class SlowWatch {
 
     private final LeaderState leader;
     private final LogView log;
-    private final long leastBoundMs;private final long settledMs;
+    private final long leastBoundMs;
+    private final long settledMs;
     private final UsualDelay usual;
     private final LeaderPace pace;
 
@@ -42,7 +43,8 @@ final class SlowWatch {
         this.leastBoundMs = leader.settings().slowTimeMinMs();
         this.usual = new UsualDelay(leastBoundMs);
         this.pace = new LeaderPace(leastBoundMs, nowMs);
-        this.settledMs = nowMs + SETTLE_MS; this.handOverFromMs = settledMs;
+        this.settledMs = nowMs + SETTLE_MS;
+        this.handOverFromMs = settledMs;
         this.lookedTo = log.writtenEnd();
         membersChanged(nowMs);
     }

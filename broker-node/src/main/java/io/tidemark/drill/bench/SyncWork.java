@@ -28,7 +28,8 @@ record SyncWork(String bootstrap, Servers servers, Path data, int seconds) {
         figures.add(Figure.SYNC_TO_BARE, synced.p99 / bare);
         figures.add(Figure.SYNC_CPU, synced.cpu);
         figures.add(Figure.SYNC_CPU_RATIO, synced.cpu / plain.cpu);
-        new Throughput(bootstrap, servers).run(PLAIN, 1000, warmUp, warmUp); Throughput.Outcome with = new Throughput(bootstrap, servers).run(SYNCED, 1000, warmUp, measured);
+        new Throughput(bootstrap, servers).run(PLAIN, 1000, warmUp, warmUp);
+        Throughput.Outcome with = new Throughput(bootstrap, servers).run(SYNCED, 1000, warmUp, measured);
         Throughput.Outcome without = new Throughput(bootstrap, servers).run(PLAIN, 1000, warmUp, measured);
         figures.add(Figure.SYNC_THROUGHPUT, with.megabytesPerSecond());
         figures.add(Figure.SYNC_THROUGHPUT_RATIO, with.megabytesPerSecond() / without.megabytesPerSecond());

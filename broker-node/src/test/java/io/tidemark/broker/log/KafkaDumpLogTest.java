@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
+import org.apache.kafka.storage.internals.log.EpochEntry;
+import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +40,9 @@ class KafkaDumpLogTest {
                             "key: b payload: kept", "key: a payload: new", "key: c", "key: d payload: active")
                     .doesNotContain("payload: old", "isvalid: false", "invalid bytes");
             // The tool does not know this file, in Kafka's own directories either. Kafka's broker reads it.
-assertThat(new LeaderEpochCheckpointFile(epochs.toFile(), new LogDirFailureChannel(1)).read()).containsExactly(new EpochEntry(0, 0), new EpochEntry(1, 3));
-assertThat(output).contains("Ignoring unknown file " + epochs);
+            assertThat(new LeaderEpochCheckpointFile(epochs.toFile(), new LogDirFailureChannel(1)).read())
+                    .containsExactly(new EpochEntry(0, 0), new EpochEntry(1, 3));
+            assertThat(output).contains("Ignoring unknown file " + epochs);
         }
     }
 }

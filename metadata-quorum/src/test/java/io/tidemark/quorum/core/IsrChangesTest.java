@@ -80,7 +80,8 @@ class IsrChangesTest {
     /** B25. */
     @Test
     void slowLeaderIsReplacedOnlyIfTwoMembersRemainAndTheLevelAllowsIt() {
-        c.liveSessions.addAll(List.of(1, 2, 4));c.propose(1, handOver(2, 4, 1));
+        c.liveSessions.addAll(List.of(1, 2, 4));
+        c.propose(1, handOver(2, 4, 1));
         assertThat(c.m()).startsWith("M{L=1 LE=0 PE=3 ISR=[1, 4]");
         c.propose(1, proposal(c.partition(), 0, 3, false, 1, 2, 4));
         c.propose(1, handOver(4, 4, 2, 1).at(1));

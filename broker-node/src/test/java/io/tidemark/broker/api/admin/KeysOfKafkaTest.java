@@ -28,6 +28,7 @@ class KeysOfKafkaTest {
             "log.durability",
             "log.scrub.interval.ms",
             "replica.slow.time.min.ms",
+            "broker.warm.up.max.ms",
             "log.flush.interval.bytes",
             "quorum.rpc",
             "unclean.recovery.strategy",

@@ -1,0 +1,59 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.loop.MonoClock;
+import io.tidemark.broker.loop.OnLoops;
+import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.traffic.FetchedFrom;
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.metadata.ClusterImage;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a restarted broker replicate for a while before it asks to be unfenced. The JVM compiles the code for network,
+ * logs and syncs meanwhile, and no acknowledgement waits for it, because a fenced broker is in no ISR.
+ */
+record WarmUp(int brokerId, Partitions partitions, Supplier<ClusterImage> image, BooleanSupplier stopping) {
+    private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+    private static final long LOOK_MS = 100;
+    private static final long IDLE_MS = 700;
+
+    /** Blocks for {@code longestMs} at most. Returns earlier if no records arrive, or if a partition needs this broker. */
+    void run(long longestMs) throws InterruptedException {
+        MonoTime start = MonoClock.SYSTEM.now();
+        MonoTime now = start;
+        MonoTime arrived = start;
+        long bytes = 0;
+        while (now.since(start) < longestMs && now.since(arrived) < IDLE_MS && !stopping.getAsBoolean() && !needed()) {
+            TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+            long before = bytes;
+            bytes = fetchedBytes();
+            now = MonoClock.SYSTEM.now();
+            arrived = bytes == before ? arrived : now;
+        }
+        if (bytes > 0) {
+            LOG.info("replicated for {} ms before asking to be unfenced (broker.warm.up.max.ms)", now.since(start));
+        }
+    }
+
+    private boolean needed() {
+        ClusterImage now = image.get();
+        return now.partitionsOf(brokerId).stream()
+                .map(now::partition)
+                .anyMatch(state -> state.isr().size() < Math.max(2, state.minIsr()));
+    }
+
+    private long fetchedBytes() {
+        return OnLoops.askThoseThatTurn(partitions.loops(), PartitionLoop::fetchedFrom, IDLE_MS).stream()
+                .filter(Objects::nonNull)
+                .flatMap(List::stream)
+                .mapToLong(FetchedFrom::bytes)
+                .sum();
+    }
+}

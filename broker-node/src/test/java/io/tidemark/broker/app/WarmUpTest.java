@@ -1,0 +1,47 @@
+package io.tidemark.broker.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tidemark.drill.AckLedger;
+import io.tidemark.drill.SteadyWriter;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("cluster")
+class WarmUpTest {
+    @Test
+    void restartedBrokerReplicatesOutsideTheIsrUntilItIsNeeded(@TempDir Path root) throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 5_000, Map.of("broker.warm.up.max.ms", "30000"))) {
+            GroupClients.createTopic(cluster, "t", 1, 3);
+            AckLedger ledger = new AckLedger();
+            SteadyWriter writer = new SteadyWriter(
+                    new TopicPartition("t", 0), ledger, 200, SteadyWriter.impatient(cluster.bootstrap()));
+            writer.start();
+            try {
+                await().atMost(BrokerCluster.PATIENCE).until(() -> ledger.ackedCount() > 0);
+                cluster.stop(3);
+                File copy = cluster.directory(3)
+                        .resolve("t-0/00000000000000000000.log")
+                        .toFile();
+                long size = copy.length();
+                CompletableFuture<Void> ready = CompletableFuture.runAsync(() -> cluster.start(3));
+                await().atMost(BrokerCluster.PATIENCE).until(() -> copy.length() > size);
+                long acked = ledger.ackedCount();
+                await().atMost(BrokerCluster.PATIENCE).until(() -> ledger.ackedCount() > acked + 400);
+                assertThat(cluster.partition("t", 0).isr()).containsExactlyInAnyOrder(1, 2);
+                cluster.stop(2);
+                assertThat(ready).succeedsWithin(Duration.ofSeconds(15));
+            } finally {
+                writer.abandon();
+            }
+        }
+    }
+}
