@@ -3,7 +3,7 @@ package io.tidemark.quorum.ratis;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 
-/** Tells which entries readers must receive at once: changes of leadership and fencing, since clients wait for them. */
+/** Tells which entries readers must receive at once: changes of leadership, ISR and fencing, since clients wait for them. */
 final class Urgency {
     private Urgency() {}
 
@@ -15,6 +15,7 @@ final class Urgency {
         return record instanceof MetadataRecord.BrokerFenced
                 || record instanceof MetadataRecord.BrokerUnfenced
                 || record instanceof MetadataRecord.BrokerShuttingDown
-                || record instanceof MetadataRecord.PartitionChanged change && change.leader() != null;
+                || record instanceof MetadataRecord.PartitionChanged change
+                        && (change.leader() != null || change.isr() != null);
     }
 }
