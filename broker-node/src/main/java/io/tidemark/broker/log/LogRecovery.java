@@ -355,6 +355,8 @@ public final class LogRecovery {
                 index,
                 segments.first().base(),
                 end,
+                // A batch with a damaged record still has the right leader epoch.
+                false,
                 header -> rebuilt[0] = rebuilt[0].assign(header.leaderEpoch(), header.baseOffset()));
         return rebuilt[0];
     }

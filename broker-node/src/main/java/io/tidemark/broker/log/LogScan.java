@@ -18,13 +18,14 @@ final class LogScan {
 
     private LogScan() {}
 
-    /** Passes all whole batches that end above {@code from} and start below {@code to} to {@code consumer}, in order. */
+    /** Passes all batches that end above {@code from} and start below {@code to} to {@code consumer}, in order. */
     static void headers(
             PartitionId log,
             SegmentList segments,
             OffsetIndex index,
             long from,
             long to,
+            boolean checkSums,
             Consumer<BatchHeader> consumer)
             throws IOException {
         if (from >= to) {
@@ -35,8 +36,8 @@ final class LogScan {
                 return;
             }
             IndexEntry start = batchAtOrBefore(log, segment, index, from);
-            BatchScanner scanner =
-                    segment.scanner(start.position(), BatchScanner.BULK, 0).inOrderFrom(start.offset());
+            BatchScanner scanner = segment.scanner(start.position(), BatchScanner.BULK, checkSums ? 0 : Long.MAX_VALUE)
+                    .inOrderFrom(start.offset());
             while (scanner != null) {
                 BatchHeader header = scanner.next();
                 while (header != null && header.baseOffset() < to) {
@@ -229,16 +230,20 @@ final class LogScan {
             states = kept.get();
             from = snapshot.get().offset();
         }
+        boolean whole = true;
         for (Segment segment : segments.from(from)) {
             if (segment.base() > from) {
                 // A crash has lost the snapshot of this roll. Without it, later damage in a sealed segment would hide
                 // producers.
-                headers(log, segments, index, from, segment.base(), states::append);
+                headers(log, segments, index, from, segment.base(), true, states::append);
                 from = segment.base();
-                index.putSnapshot(log, from, states.toBytes());
+                whole &= segments.holding(from - 1).gaps().isEmpty();
+                if (whole) {
+                    index.putSnapshot(log, from, states.toBytes());
+                }
             }
         }
-        headers(log, segments, index, from, end, states::append);
+        headers(log, segments, index, from, end, true, states::append);
         return states;
     }
 }

@@ -122,6 +122,16 @@ class DamagedSegmentTest {
                         .containsExactly(49L));
     }
 
+    /** B10. */
+    @Test
+    void damagedRecordDoesNotMoveTheStartOfItsEpoch() throws IOException {
+        damage(6, 80);
+        rig.log.close();
+        Files.delete(rig.directory.resolve("leader-epoch-checkpoint"));
+        rig.open(LogRig.clean());
+        assertThat(rig.log.epochs().epochAt(24)).isOne();
+    }
+
     @Test
     void rebuiltProducersNeedNoSealedSegmentAgain() throws IOException {
         rig.log.roll();
