@@ -243,19 +243,23 @@ public final class Broker {
         }
         known.keep(true);
         publisher.removeStrays(unknownTopics);
-        Upkeep upkeep =
-                new Upkeep(config, threads, storage.directory(), room, partitions, hosts, health.clocks(), fatal);
-        upkeep.start(() -> known.keep(false), this::compareHistorySoon, lease, health.trend(), this::keepRoom);
-        cleaner.start(hosts, upkeep::soundTime);
-        if (storage.previousBrokerEpoch() >= 0 && !storage.logs().isEmpty()) {
-            // After a crash, the missing replicas matter more than latency.
-            new WarmUp(config.nodeId(), partitions, publisher::image, () -> stopping)
-                    .run(config.replication().warmUpMaxMs());
-        }
+        // After a crash, the missing replicas matter more than latency.
+        boolean warmsUp = storage.previousBrokerEpoch() >= 0 && !storage.logs().isEmpty();
+        heartbeats.warming(warmsUp);
         link.heartbeats(heartbeats::next, (answer, sent) -> {
             heartbeats.answered(answer, sent);
             failures.controllerAnswered(answer.term());
         });
+        Upkeep upkeep =
+                new Upkeep(config, threads, storage.directory(), room, partitions, hosts, health.clocks(), fatal);
+        upkeep.start(() -> known.keep(false), this::compareHistorySoon, lease, health.trend(), this::keepRoom);
+        cleaner.start(hosts, upkeep::soundTime);
+        if (warmsUp) {
+            new WarmUp(config.nodeId(), partitions, publisher::image, () -> stopping)
+                    .run(config.replication().warmUpMaxMs());
+            heartbeats.warming(false);
+            link.heartbeatNow();
+        }
         heartbeats.awaitUnfenced();
         threads.punctually(SlowMachine.BEAT_MS, health.machine()::beat);
     }

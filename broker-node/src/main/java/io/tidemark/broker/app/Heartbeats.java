@@ -27,6 +27,8 @@ final class Heartbeats {
      */
     private long term = -1;
 
+    private volatile boolean warming;
+
     private final CountDownLatch unfenced = new CountDownLatch(1);
     private final CountDownLatch shutdownGranted = new CountDownLatch(1);
 
@@ -57,9 +59,14 @@ final class Heartbeats {
         this.maybeOtherHistory = maybeOtherHistory;
     }
 
+    /** While this is set, the heartbeats keep the session alive but ask that this broker stays fenced. */
+    void warming(boolean now) {
+        warming = now;
+    }
+
     QuorumQuery.Heartbeat next() {
         return new QuorumQuery.Heartbeat(
-                brokerId, brokerEpoch.getAsLong(), image.get().index(), false, stopping.getAsBoolean());
+                brokerId, brokerEpoch.getAsLong(), image.get().index(), warming, stopping.getAsBoolean());
     }
 
     void answered(QuorumQuery.HeartbeatAnswer answer, MonoTime sent) {
