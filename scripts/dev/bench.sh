@@ -154,6 +154,8 @@ write_inventory() {
   done
   echo "set all default.replication.factor=3"
   echo "set all min.insync.replicas=2"
+  # At full speed followers stall now and then on a small machine. Both sides must wait for all three replicas.
+  [[ ${1:-} == slow || ${1:-} == roll ]] || echo "set broker replica.slow.time.min.ms=0"
 }
 write_inventory >"$work/tidemark.conf"
 
@@ -262,6 +264,7 @@ session() {
   shift 2
   works=$(select_works "$@")
   [[ -n $works ]] || return 0
+  write_inventory "$works" >"$work/tidemark.conf"
   echo "== $target, round $round: $works ($((SECONDS / 60)) min $((SECONDS % 60)) s since the start)"
   if [[ $works == start* ]]; then
     mkdir -p "$work/$target"
@@ -351,7 +354,8 @@ for ((round = 1; round <= rounds; round++)); do
     session "$round" "$target" storage
   done
   for target in "${targets[@]}"; do
-    session "$round" "$target" slow sync compressed wide
+    session "$round" "$target" slow
+    session "$round" "$target" sync compressed wide
     session "$round" "$target" roll
   done
 done

@@ -136,11 +136,14 @@ public final class BenchMain implements Callable<Integer> {
                         Figure.COMPRESSED,
                         Figure.COMPRESSED_CPU,
                         writer(work, PARTITIONS).compressed(work, bytes(warmUpGb / 10), bytes(measuredGb)));
-            case "wide" ->
+            case "wide" -> {
+                // An idempotent producer at full speed can get stuck on a partition whose leader is not ready.
+                new ManyPartitions(bootstrap).run(work, WIDE_PARTITIONS);
                 add(
                         Figure.WIDE,
                         Figure.WIDE_CPU,
                         writer(work, WIDE_PARTITIONS).run(work, 1000, bytes(warmUpGb / 10), bytes(measuredGb)));
+            }
             case "bare" -> bare();
             case "self-check" -> selfCheck();
             default -> throw new DrillException("unknown work");
