@@ -11,6 +11,9 @@ import java.util.Map;
  * follower, and the ISR.
  */
 final class LeaderState {
+    /** Followers that do not catch up within this time are no better leaders. */
+    private static final long HAND_OVER_MS = 3_000;
+
     private final ReplicaSettings settings;
     private final LogView log;
     private final int leaderEpoch;
@@ -37,7 +40,7 @@ final class LeaderState {
     private HandOver handOver;
 
     /** @param acknowledgedTo records below this offset may have been acknowledged with acks=1 before they were replicated */
-    record HandOver(long acknowledgedTo, String reason) {}
+    record HandOver(long acknowledgedTo, String reason, long untilMs) {}
 
     LeaderState(ReplicaSettings settings, LogView log, PartitionState partition, Map<Integer, BrokerView> brokers) {
         this.settings = settings;
@@ -167,6 +170,19 @@ final class LeaderState {
         return handOver;
     }
 
+    /** When a hand-over that was not proposed yet is given up; {@link Long#MAX_VALUE} if there is none. */
+    long handOverEndsMs() {
+        return handOver == null || isr instanceof IsrState.HandingOver ? Long.MAX_VALUE : handOver.untilMs;
+    }
+
+    /** Lets slow replicas return, and gives up a hand-over, if that is due. */
+    void reviewSlow(long nowMs) {
+        slow.review(partition, brokers, nowMs);
+        if (nowMs >= handOverEndsMs()) {
+            handOver = null;
+        }
+    }
+
     /** B24: true if the ISR can do without this replica. */
     boolean dispensable(int replica) {
         return slow.dispensable(replica, partition, brokers);
@@ -178,7 +194,7 @@ final class LeaderState {
             return false;
         }
         if (replica == self()) {
-            handOver = new HandOver(log.stagedEnd(), reason);
+            handOver = new HandOver(log.stagedEnd(), reason, nowMs + HAND_OVER_MS);
         } else {
             slow.found(brokers.get(replica), partition, reason, nowMs);
         }

@@ -153,7 +153,7 @@ final class Leading {
 
     /** Called when the ISR, the min ISR, or the state of a broker may have changed. */
     private void isrMoved(long nowMs, Effects effects) {
-        leader.slow().review(leader.partition(), leader.brokers(), nowMs);
+        leader.reviewSlow(nowMs);
         watch.membersChanged(nowMs);
 
         // Deletions no longer wait for a replica whose broker has gone (R3.26).
@@ -282,7 +282,7 @@ final class Leading {
         deletions.expire(nowMs, effects);
         proposals.wasLate(lateMs, nowMs);
         watch.tick(lateMs, nowMs);
-        leader.slow().review(leader.partition(), leader.brokers(), nowMs);
+        leader.reviewSlow(nowMs);
         proposals.proposeShrink(nowMs, effects);
         proposals.proposeHandOver(nowMs, effects);
         proposals.resend(nowMs, effects);
@@ -296,7 +296,8 @@ final class Leading {
     /** Earliest moment at which {@link #tick} has something to do; {@link Long#MAX_VALUE} if never. */
     long nextDeadlineMs(long nowMs) {
         long waiters = Math.min(appends.nextDeadlineMs(), deletions.nextDeadlineMs());
-        long slow = Math.min(watch.nextDeadlineMs(nowMs), leader.slow().nextDeadlineMs());
+        long slow = Math.min(
+                watch.nextDeadlineMs(nowMs), Math.min(leader.slow().nextDeadlineMs(), leader.handOverEndsMs()));
         return Math.min(Math.min(waiters, slow), proposals.nextDeadlineMs(nowMs));
     }
 

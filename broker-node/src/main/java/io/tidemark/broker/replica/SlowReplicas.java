@@ -96,6 +96,11 @@ final class SlowReplicas {
         known.get(replica).proven = true;
     }
 
+    /** True if the replica has been kept out for the lag limit. */
+    boolean outForLong(int replica, long nowMs) {
+        return nowMs - known.get(replica).sinceMs > lagTimeMaxMs;
+    }
+
     String reason(int replica) {
         return known.get(replica).reason;
     }

@@ -104,7 +104,7 @@ final class SlowWatch {
             observe(replica, replica.member && end(replica) == lowest ? second : lowest, nowMs);
         }
         if (log.writtenEnd() > lookedTo) {
-            lookAtMs = Math.min(lookAtMs, nowMs + leastBoundMs);
+            lookAtMs = Math.min(lookAtMs, nowMs + 1 + 2 * leastBoundMs / 3);
         }
     }
 
@@ -112,8 +112,10 @@ final class SlowWatch {
         long sample = replica.lateness.follow(end(replica), others, usual.toleranceMs(), nowMs);
         if (leader.slow().keepsOut(replica.id)) {
             boolean behind = sample != Lateness.NO_SAMPLE || end(replica) < others;
-            // The limit for a return is stricter than that for leaving, so that a replica near it stays on one side.
-            if (behind && replica.lateness.totalMs(nowMs) > Math.max(usual.toleranceMs(), usual.boundMs() / 2)) {
+            // At first the limit for a return is stricter than that for leaving, so that a replica near it does not
+            // flap.
+            long limitMs = usual.boundMs() / (leader.slow().outForLong(replica.id, nowMs) ? 1 : 2);
+            if (behind && replica.lateness.totalMs(nowMs) > Math.max(usual.toleranceMs(), limitMs)) {
                 leader.slow().late(replica.id, nowMs);
             } else if (sample != Lateness.NO_SAMPLE && replica.lateness.row() == 0) {
                 leader.slow().inTime(replica.id);

@@ -199,6 +199,26 @@ class SlowReplicasTest {
     }
 
     @Test
+    void hiccupsThatRemoveNoFollowerKeepNoneOutForLong() {
+        start("", "", "");
+        stall(3, 200);
+        for (int i = 0; i < 10; i++) {
+            run(4_000);
+            stall(3, 80);
+        }
+        assertThat(changes).containsExactly("[1, 2]", "[1, 2, 3]");
+    }
+
+    @Test
+    void handOverDoesNotWaitLongForAFollower() {
+        start("", "", "");
+        stall(3, 20);
+        LeaderProbe.slow(leader, 1, nowMs);
+        stall(3, 3_500);
+        assertThat(changes).containsExactly("[1, 2]");
+    }
+
+    @Test
     void twoReplicasRemain() {
         minIsr = 1;
         start("", "", "");
