@@ -1,10 +1,13 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.StreamSupport;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -97,9 +100,14 @@ final class Consumer {
                 failed(mine);
                 return;
             }
+            List<Path> rottenBefore = rotten(there);
             there.serve(with.loop(there), request, response -> {
                 AbstractResponse inMemory = SimLink.inMemory(response);
-                sim.queue().after(sim.network().delay(with.broker(), node), () -> answered(mine, inMemory));
+                boolean flippedMeanwhile = !rottenBefore.containsAll(rotten(there));
+                sim.queue()
+                        .after(
+                                sim.network().delay(with.broker(), node),
+                                () -> answered(mine, inMemory, flippedMeanwhile));
             });
         });
         sim.queue().after(TIMEOUT_MICROS, () -> failed(mine));
@@ -129,7 +137,13 @@ final class Consumer {
         start();
     }
 
-    private void answered(int mine, AbstractResponse response) {
+    private List<Path> rotten(Process broker) {
+        PartitionHost host = sim.decays() ? broker.host(partition) : null;
+        return host == null ? List.of() : Decay.rotten(broker.machine(), host);
+    }
+
+    /** @param flippedMeanwhile true if a bit flipped during this fetch, perhaps after the broker had verified its batch */
+    private void answered(int mine, AbstractResponse response, boolean flippedMeanwhile) {
         if (mine != attempt || sim.checks().history(partition).deleted()) {
             return;
         }
@@ -150,7 +164,13 @@ final class Consumer {
             outOfRange(row.logStartOffset());
         } else if (error == Errors.NONE) {
             long began = offset;
-            read(((MemoryRecords) row.records()).buffer());
+            MemoryRecords records = (MemoryRecords) row.records();
+            // Only the consumer's own check of the checksums can notice such a bit.
+            if (!flippedMeanwhile
+                    || StreamSupport.stream(records.batches().spliterator(), false)
+                            .allMatch(batch -> batch.isValid())) {
+                read(records.buffer());
+            }
             if (offset > began && (served >= 0 || chance.oneIn(10))) {
                 served += served >= 0 ? 1 : 0;
                 offset = began;
