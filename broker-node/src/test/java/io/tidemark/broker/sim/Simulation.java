@@ -1,5 +1,6 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
@@ -275,8 +276,18 @@ final class Simulation {
             }
         }
         if (checks.breach() == null) {
+            awaitRetention();
             convergence.checkLogs();
             checkLedger();
+        }
+    }
+
+    /** In the middle of a round of retention, files are gone although the replica still has its old log start. */
+    private void awaitRetention() {
+        long by = queue.now() + SECOND;
+        while (processes().stream().flatMap(process -> process.hosts().stream()).anyMatch(PartitionHost::paused)
+                && queue.step(by)) {
+            // The events do all the work.
         }
     }
 
