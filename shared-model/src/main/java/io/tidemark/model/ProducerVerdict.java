@@ -32,4 +32,13 @@ public sealed interface ProducerVerdict {
             return "producer " + producerId + ": epoch " + actual + " is older than " + current;
         }
     }
+
+    /** The batch is not transactional, and its producer has a transaction open from {@code firstOffset} on. */
+    record TransactionOpen(long producerId, long firstOffset) implements Refused {
+        @Override
+        public String message() {
+            return "producer " + producerId + ": the batch is not transactional, but a transaction is open at offset "
+                    + firstOffset;
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.tidemark.broker.compaction;
 
 import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.log.BatchReader;
+import io.tidemark.broker.log.EndMarker;
 import io.tidemark.broker.log.ProducerStates;
 import io.tidemark.broker.log.SealedLog;
 import java.io.IOException;
@@ -56,7 +57,7 @@ final class Sieve {
 
     /** Notes the keys of a batch. Returns false if the table is full, so that the round ends in this batch (G1.42). */
     boolean mark(BatchHeader batch, BatchReader reader) throws IOException {
-        producers.append(batch);
+        producers.append(batch, EndMarker.of(batch, reader.bytes(), reader.at()));
         if (batch.nextOffset() > log.firstDirty() && open(batch, reader)) {
             while (record.next()) {
                 if (record.offset() >= log.firstDirty() && record.keyLength() >= 0 && !keys.put(record)) {

@@ -61,7 +61,7 @@ final class BatchScanner {
         this.position = position;
         this.limit = limit;
         this.checkedAbove = checkedAbove;
-        this.buffer = ByteBuffer.allocate((int) Math.max(BatchHeader.SIZE, Math.min(readAhead, limit - position)));
+        this.buffer = ByteBuffer.allocate((int) Math.max(EndMarker.MOST_BYTES, Math.min(readAhead, limit - position)));
         buffer.limit(0);
     }
 
@@ -104,6 +104,13 @@ final class BatchScanner {
         position += header.sizeInBytes();
         nextOffset = header.nextOffset();
         return header;
+    }
+
+    /** The marker of {@code last}, the last batch returned; null if it has none. */
+    EndMarker marker(BatchHeader last) throws IOException {
+        return last.isControl() && load(batchPosition, Math.min(last.sizeInBytes(), EndMarker.MOST_BYTES))
+                ? EndMarker.of(last, buffer, (int) (batchPosition - bufferStart))
+                : null;
     }
 
     /** The position of the last batch returned. */

@@ -357,7 +357,7 @@ public final class LogRecovery {
                 end,
                 // A batch with a damaged record still has the right leader epoch.
                 false,
-                header -> rebuilt[0] = rebuilt[0].assign(header.leaderEpoch(), header.baseOffset()));
+                (header, marker) -> rebuilt[0] = rebuilt[0].assign(header.leaderEpoch(), header.baseOffset()));
         return rebuilt[0];
     }
 }

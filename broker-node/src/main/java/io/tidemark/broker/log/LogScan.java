@@ -4,7 +4,7 @@ import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +26,7 @@ final class LogScan {
             long from,
             long to,
             boolean checkSums,
-            Consumer<BatchHeader> consumer)
+            BiConsumer<BatchHeader, EndMarker> consumer)
             throws IOException {
         if (from >= to) {
             return;
@@ -42,7 +42,7 @@ final class LogScan {
                 BatchHeader header = scanner.next();
                 while (header != null && header.baseOffset() < to) {
                     if (header.nextOffset() > from) {
-                        consumer.accept(header);
+                        consumer.accept(header, scanner.marker(header));
                     }
                     header = scanner.next();
                 }

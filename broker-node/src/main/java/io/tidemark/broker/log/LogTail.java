@@ -59,7 +59,7 @@ final class LogTail {
                 active.firstTimestamp = header.maxTimestamp();
             }
             active.maxTimestamp = Math.max(active.maxTimestamp, header.newestRecordMs());
-            producers.append(header);
+            producers.append(header, EndMarker.of(header, batches, at));
             stagedEnd = header.nextOffset();
             stagedBytes += header.sizeInBytes();
             at += header.sizeInBytes();

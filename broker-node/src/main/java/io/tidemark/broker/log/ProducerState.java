@@ -5,14 +5,15 @@ import java.util.List;
 
 /**
  * What the broker remembers of one producer id: its epoch, its newest batches of that epoch (at most five, oldest
- * first), the largest timestamp of its last batch (ms), and the start offset of its open transaction (-1 if none).
- * Immutable.
+ * first), the largest timestamp of its last batch (ms), the start offset of its open transaction (-1 if none), and the
+ * coordinator epoch of its last marker (-1 if none). Immutable.
  */
-public record ProducerState(short epoch, List<Batch> batches, long lastTimestamp, long openTransactionStart) {
+public record ProducerState(
+        short epoch, List<Batch> batches, long lastTimestamp, long openTransactionStart, int coordinatorEpoch) {
     /** The number of batches remembered for each producer (R5.30). */
     static final int WINDOW = 5;
 
-    static final ProducerState UNKNOWN = new ProducerState((short) -1, List.of(), -1, -1);
+    static final ProducerState UNKNOWN = new ProducerState((short) -1, List.of(), -1, -1, -1);
 
     public ProducerState {
         batches = List.copyOf(batches);
@@ -26,12 +27,18 @@ public record ProducerState(short epoch, List<Batch> batches, long lastTimestamp
         return batches.isEmpty() ? -1 : batches.get(batches.size() - 1).lastSequence();
     }
 
-    /** Returns the state after {@code header} was appended. Accepts every batch (R5.34). */
-    ProducerState after(BatchHeader header) {
+    /**
+     * Returns the state after {@code header} was appended. Accepts every batch (R5.34).
+     *
+     * @param marker of that batch; null if it has none
+     */
+    ProducerState after(BatchHeader header, EndMarker marker) {
         boolean newEpoch = header.producerEpoch() != epoch;
         List<Batch> kept = newEpoch ? List.of() : batches;
         if (header.isControl()) {
-            return new ProducerState(header.producerEpoch(), kept, header.maxTimestamp(), -1);
+            long open = marker == null ? openTransactionStart : -1;
+            int coordinator = marker == null ? coordinatorEpoch : marker.coordinatorEpoch();
+            return new ProducerState(header.producerEpoch(), kept, header.maxTimestamp(), open, coordinator);
         }
         List<Batch> next = new ArrayList<>(WINDOW);
         next.addAll(kept.size() == WINDOW ? kept.subList(1, WINDOW) : kept);
@@ -42,6 +49,6 @@ public record ProducerState(short epoch, List<Batch> batches, long lastTimestamp
                 header.lastOffset(),
                 header.maxTimestamp()));
         long open = header.isTransactional() && openTransactionStart < 0 ? header.baseOffset() : openTransactionStart;
-        return new ProducerState(header.producerEpoch(), next, header.maxTimestamp(), open);
+        return new ProducerState(header.producerEpoch(), next, header.maxTimestamp(), open, coordinatorEpoch);
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.log;
 
+import io.tidemark.model.Check;
 import io.tidemark.model.ProducerVerdict;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -7,8 +8,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -17,10 +20,12 @@ import java.util.function.BiConsumer;
  * only the start offset is kept, while it is open.
  */
 public final class ProducerStates {
-    private static final byte VERSION = 1;
+    private static final byte VERSION = 2;
     private static final int BATCH_BYTES = 4 + 4 + 8 + 8 + 8;
 
     private final Map<Long, ProducerState> byId;
+    /** The producer ids of the open transactions, by their start offsets. */
+    private final NavigableMap<Long, Long> open = new TreeMap<>();
 
     public ProducerStates() {
         this(new HashMap<>());
@@ -28,6 +33,11 @@ public final class ProducerStates {
 
     private ProducerStates(Map<Long, ProducerState> byId) {
         this.byId = byId;
+        byId.forEach((id, state) -> {
+            if (state.openTransactionStart() >= 0) {
+                open.put(state.openTransactionStart(), id);
+            }
+        });
     }
 
     /** Adds {@code delta} to {@code sequence} (both not negative); sequences wrap from 2^31-1 to 0. */
@@ -44,10 +54,34 @@ public final class ProducerStates {
         byId.forEach(each);
     }
 
+    /** Passes the producers that have an open transaction to {@code each}, the oldest transaction first. */
+    public void forEachOpen(BiConsumer<Long, ProducerState> each) {
+        open.forEach((start, id) -> each.accept(id, byId.get(id)));
+    }
+
+    /** The state of a producer; that of an unknown one has epoch -1 and no open transaction. */
+    public ProducerState get(long producerId) {
+        return byId.getOrDefault(producerId, ProducerState.UNKNOWN);
+    }
+
     /**
-     * Checks a data batch of a client by the rules R5.31 and R5.32. Replicated batches are appended without this check
-     * (R5.34).
+     * Checks a data batch of a client: first for a duplicate, then its epoch, then for an open transaction, then its
+     * sequence. Replicated batches are appended without this check (R5.34).
      */
+    public ProducerVerdict check(BatchHeader header) {
+        long id = header.producerId();
+        ProducerVerdict verdict = check(id, header.producerEpoch(), header.baseSequence(), header.lastSequence());
+        if (open.isEmpty()
+                || header.isTransactional()
+                || verdict instanceof ProducerVerdict.Duplicate
+                || verdict instanceof ProducerVerdict.InvalidEpoch) {
+            return verdict;
+        }
+        long start = get(id).openTransactionStart();
+        return start < 0 ? verdict : new ProducerVerdict.TransactionOpen(id, start);
+    }
+
+    /** Checks epoch and sequence numbers of a batch by the rules R5.31 and R5.32. */
     public ProducerVerdict check(long producerId, short epoch, int firstSequence, int lastSequence) {
         ProducerState state = byId.get(producerId);
         if (state == null) {
@@ -73,11 +107,28 @@ public final class ProducerStates {
                 : new ProducerVerdict.OutOfOrderSequence(producerId, expected, firstSequence);
     }
 
-    /** Updates the states for an appended batch, on leaders and followers alike. */
+    /** Updates the states for an appended data batch. */
     public void append(BatchHeader header) {
-        if (header.hasProducerId()) {
-            ProducerState known = byId.getOrDefault(header.producerId(), ProducerState.UNKNOWN);
-            byId.put(header.producerId(), known.after(header));
+        Check.that(!header.isControl(), "a control batch is appended with its marker");
+        append(header, null);
+    }
+
+    /**
+     * Updates the states for an appended batch, on leaders and followers alike.
+     *
+     * @param marker of that batch; null if it has none
+     */
+    public void append(BatchHeader header, EndMarker marker) {
+        if (!header.hasProducerId()) {
+            return;
+        }
+        ProducerState before = get(header.producerId());
+        ProducerState after = before.after(header, marker);
+        byId.put(header.producerId(), after);
+        if (before.openTransactionStart() < 0 && after.openTransactionStart() >= 0) {
+            open.put(after.openTransactionStart(), header.producerId());
+        } else if (before.openTransactionStart() >= 0 && after.openTransactionStart() < 0) {
+            open.remove(before.openTransactionStart());
         }
     }
 
@@ -91,10 +142,7 @@ public final class ProducerStates {
 
     /** The start offset of the oldest open transaction, if there is one (part of R1.3). */
     public OptionalLong oldestOpenTransaction() {
-        return byId.values().stream()
-                .mapToLong(ProducerState::openTransactionStart)
-                .filter(start -> start >= 0)
-                .min();
+        return open.isEmpty() ? OptionalLong.empty() : OptionalLong.of(open.firstKey());
     }
 
     /** An independent copy; cheap, since the states themselves are shared and immutable. */
@@ -106,12 +154,12 @@ public final class ProducerStates {
     public byte[] toBytes() {
         int size = 1 + 4;
         for (ProducerState state : byId.values()) {
-            size += 8 + 2 + 8 + 8 + 1 + state.batches().size() * BATCH_BYTES;
+            size += 8 + 2 + 8 + 8 + 4 + 1 + state.batches().size() * BATCH_BYTES;
         }
         ByteBuffer out = ByteBuffer.allocate(size).put(VERSION).putInt(byId.size());
         byId.forEach((id, state) -> {
             out.putLong(id).putShort(state.epoch()).putLong(state.lastTimestamp());
-            out.putLong(state.openTransactionStart());
+            out.putLong(state.openTransactionStart()).putInt(state.coordinatorEpoch());
             out.put((byte) state.batches().size());
             for (ProducerState.Batch batch : state.batches()) {
                 out.putInt(batch.firstSequence()).putInt(batch.lastSequence());
@@ -125,7 +173,8 @@ public final class ProducerStates {
     public static Optional<ProducerStates> fromBytes(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
-            if (in.get() != VERSION) {
+            byte version = in.get();
+            if (version != 1 && version != VERSION) {
                 return Optional.empty();
             }
             int producers = in.getInt();
@@ -135,6 +184,7 @@ public final class ProducerStates {
                 short epoch = in.getShort();
                 long lastTimestamp = in.getLong();
                 long open = in.getLong();
+                int coordinatorEpoch = version == 1 ? -1 : in.getInt();
                 int count = in.get();
                 if (count < 0 || count > ProducerState.WINDOW) {
                     return Optional.empty();
@@ -144,7 +194,7 @@ public final class ProducerStates {
                     batches.add(new ProducerState.Batch(
                             in.getInt(), in.getInt(), in.getLong(), in.getLong(), in.getLong()));
                 }
-                byId.put(id, new ProducerState(epoch, batches, lastTimestamp, open));
+                byId.put(id, new ProducerState(epoch, batches, lastTimestamp, open, coordinatorEpoch));
             }
             return in.hasRemaining() ? Optional.empty() : Optional.of(new ProducerStates(byId));
         } catch (BufferUnderflowException e) {

@@ -98,16 +98,7 @@ final class Append extends Work {
     }
 
     private ProducerVerdict verdict(BatchHeader header) {
-        return header.hasProducerId()
-                ? partition
-                        .log()
-                        .producers()
-                        .check(
-                                header.producerId(),
-                                header.producerEpoch(),
-                                header.baseSequence(),
-                                header.lastSequence())
-                : ProducerVerdict.FRESH;
+        return header.hasProducerId() ? partition.log().producers().check(header) : ProducerVerdict.FRESH;
     }
 
     @Override

@@ -52,6 +52,9 @@ final class LeaderAppends {
     }
 
     private static ErrorCode error(ProducerVerdict.Refused refused) {
+        if (refused instanceof ProducerVerdict.TransactionOpen) {
+            return ErrorCode.INVALID_TXN_STATE;
+        }
         return refused instanceof ProducerVerdict.InvalidEpoch
                 ? ErrorCode.INVALID_PRODUCER_EPOCH
                 : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;

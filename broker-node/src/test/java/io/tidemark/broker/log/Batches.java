@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -29,6 +31,21 @@ final class Batches {
     static ByteBuffer idempotent(long base, int epoch, int count, long producerId, short producerEpoch, int sequence) {
         return MemoryRecords.withIdempotentRecords(
                         base, Compression.NONE, producerId, producerEpoch, sequence, epoch, records(base, count, base))
+                .buffer();
+    }
+
+    static ByteBuffer transactional(long base, int epoch, int count, long producerId, int producerEpoch, int sequence) {
+        SimpleRecord[] records = records(base, count, base);
+        return MemoryRecords.withTransactionalRecords(
+                        base, Compression.NONE, producerId, (short) producerEpoch, sequence, epoch, records)
+                .buffer();
+    }
+
+    static ByteBuffer marker(
+            long base, int epoch, long producerId, int producerEpoch, boolean commit, int coordinatorEpoch) {
+        EndTransactionMarker marker =
+                new EndTransactionMarker(commit ? ControlRecordType.COMMIT : ControlRecordType.ABORT, coordinatorEpoch);
+        return MemoryRecords.withEndTransactionMarker(base, base, epoch, producerId, (short) producerEpoch, marker)
                 .buffer();
     }
 

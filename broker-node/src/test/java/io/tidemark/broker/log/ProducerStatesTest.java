@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.ProducerVerdict;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalLong;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +28,11 @@ class ProducerStatesTest {
         ByteBuffer batch = Batches.idempotent(end, 0, count, ID, (short) epoch, firstSequence);
         states.append(BatchHeader.read(batch, 0));
         end += count;
+    }
+
+    private void append(ByteBuffer batch) {
+        BatchHeader header = BatchHeader.read(batch, 0);
+        states.append(header, EndMarker.of(header, batch, 0));
     }
 
     /** The producer has written epoch 3 with the batches 0-9, 10-19 .. 60-69; the last five are remembered. */
@@ -115,16 +120,47 @@ class ProducerStatesTest {
         states.expire(Long.MAX_VALUE / 2, 1);
         assertThat(states.size()).as("an open transaction keeps its producer").isEqualTo(1);
 
-        states.append(BatchHeader.read(
-                MemoryRecords.withEndTransactionMarker(
-                                12, 0, 0, ID, (short) 1, new EndTransactionMarker(ControlRecordType.COMMIT, 0))
-                        .buffer(),
-                0));
+        append(Batches.marker(12, 0, ID, 1, true, 7));
+        assertThat(states.get(ID).coordinatorEpoch()).isEqualTo(7);
+        assertThat(ProducerStates.fromBytes(states.toBytes())).contains(states);
         assertThat(states.oldestOpenTransaction()).isEmpty();
         assertThat(states.check(ID, (short) 1, 0, 0))
                 .as("the marker's epoch starts anew")
                 .isEqualTo(new ProducerVerdict.Accept(true));
         assertThat(states.check(ID, (short) 1, 12, 12)).isEqualTo(new ProducerVerdict.OutOfOrderSequence(ID, 0, 12));
+    }
+
+    /** The producer has written sequence 0 in epoch 3, and then opened a transaction with sequence 1. */
+    @ParameterizedTest
+    @CsvSource({
+        // epoch, sequence, transactional, verdict
+        "3, 0, false, Duplicate",
+        "2, 2, false, InvalidEpoch",
+        "3, 2, false, TransactionOpen",
+        "3, 9, false, TransactionOpen",
+        "4, 0, false, TransactionOpen",
+        "3, 2, true,  Accept",
+        "3, 9, true,  OutOfOrderSequence",
+    })
+    void openTransactionRefusesOtherBatches(short epoch, int sequence, boolean transactional, String verdict) {
+        write(3, 0, 1);
+        append(Batches.transactional(1, 0, 1, ID, 3, 1));
+        ByteBuffer batch = transactional
+                ? Batches.transactional(2, 0, 1, ID, epoch, sequence)
+                : Batches.idempotent(2, 0, 1, ID, epoch, sequence);
+        assertThat(states.check(BatchHeader.read(batch, 0)).toString()).startsWith(verdict);
+    }
+
+    @Test
+    void openTransactionsAreListedOldestFirst() {
+        append(Batches.transactional(0, 0, 1, 9, 0, 0));
+        append(Batches.transactional(1, 0, 1, 5, 0, 0));
+        append(Batches.transactional(2, 0, 1, 2, 0, 0));
+        append(Batches.marker(3, 0, 5, 0, false, 0));
+        List<Long> open = new ArrayList<>();
+        states.copy().forEachOpen((id, state) -> open.add(id));
+        assertThat(open).containsExactly(9L, 2L);
+        assertThat(states.get(ID).epoch()).isEqualTo((short) -1);
     }
 
     @Test
