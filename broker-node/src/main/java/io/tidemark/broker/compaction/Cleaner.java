@@ -146,7 +146,9 @@ public final class Cleaner {
             later(pause, this::slice);
         } else {
             partition.swap(
-                    finished, round.end(), swapped -> later(pause, swapped ? this::slice : () -> refused(finished)));
+                    finished,
+                    round.completeFrom(),
+                    swapped -> later(pause, swapped ? this::slice : () -> refused(finished)));
         }
     }
 

@@ -214,6 +214,7 @@ public final class Round implements AutoCloseable {
 
     private BatchHeader nextBatch() throws IOException {
         if (reader == null) {
+            sieve.enter(segment());
             reader = log.read(segment());
         }
         BatchHeader batch = reader.next();
@@ -238,6 +239,11 @@ public final class Round implements AutoCloseable {
     /** The offset below which this round removes records; final once a segment has been returned, or the round is done. */
     public long end() {
         return sieve.end();
+    }
+
+    /** The offset at or above which the log must end to be complete with the segments of this round (G1.37). */
+    public long completeFrom() {
+        return sieve.completeFrom();
     }
 
     /** The bytes read and written so far. */

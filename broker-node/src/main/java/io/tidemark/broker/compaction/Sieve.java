@@ -5,6 +5,7 @@ import io.tidemark.broker.log.BatchReader;
 import io.tidemark.broker.log.EndMarker;
 import io.tidemark.broker.log.ProducerStates;
 import io.tidemark.broker.log.SealedLog;
+import io.tidemark.broker.log.SealedSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -28,6 +29,7 @@ final class Sieve {
     /** The survivors of the batch that {@link #judge} saw last, by their places in it. */
     private final BitSet survivors = new BitSet();
 
+    private AbortedBatches aborted;
     private boolean tombstoneSurvives;
     private long survivingBytes;
     private int keylessInBatch;
@@ -48,6 +50,19 @@ final class Sieve {
     /** The offset below which the round removes records. It is final after the last {@link #mark}. */
     long end() {
         return end;
+    }
+
+    /**
+     * The compacted log is complete if it ends at or above this offset (G1.37). A record of a transaction replaces
+     * others only together with its marker, which may lie behind the {@link #end}.
+     */
+    long completeFrom() {
+        return producers.oldestOpenTransaction().isPresent() ? Math.max(end, log.decidedTo()) : end;
+    }
+
+    /** Blocking: called before the batches of a segment are passed to any other method. */
+    void enter(SealedSegment segment) throws IOException {
+        aborted = new AbortedBatches(log.aborted(segment.base(), segment.end()));
     }
 
     /** The number of records that were removed because they have no key (G1.12). */
@@ -78,17 +93,21 @@ final class Sieve {
         });
     }
 
-    /** Batches of transactions are not read: their records may be aborted, and then replace no others. */
+    /** G1.13: markers and aborted records are not read, so they replace no other records. */
     private boolean open(BatchHeader batch, BatchReader reader) throws IOException {
         return batch.baseOffset() < end
-                && !batch.isTransactional()
                 && !batch.isControl()
+                && !aborted.contains(batch)
                 && record.open(batch, reader.bytes(), reader.at());
     }
 
     /** True if the round removes a record of the batch. */
     boolean removesFrom(BatchHeader batch, BatchReader reader) throws IOException {
-        return open(batch, reader) && judge() < batch.count();
+        return hasAbortedRecords(batch) || open(batch, reader) && judge() < batch.count();
+    }
+
+    private boolean hasAbortedRecords(BatchHeader batch) {
+        return batch.baseOffset() < end && batch.count() > 0 && aborted.contains(batch);
     }
 
     /** Finds the survivors of the open batch, and returns their number. */
@@ -112,6 +131,12 @@ final class Sieve {
 
     /** Passes the survivors of a batch to the new segment. */
     void sweep(BatchHeader batch, BatchReader reader, Gatherer out) throws IOException {
+        if (hasAbortedRecords(batch)) {
+            // The header stays: every replica derives the same aborted transactions, however far it has compacted.
+            builder.begin(batch.baseOffset());
+            out.keep(batch, builder.buildAs(batch), 0);
+            return;
+        }
         if (!open(batch, reader)) {
             out.keep(batch, reader.bytes(), reader.at());
             return;

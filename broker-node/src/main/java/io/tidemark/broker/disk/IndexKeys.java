@@ -9,6 +9,8 @@ import java.nio.ByteBuffer;
  * partition (4), kind (1), then one or two offsets (8 each).
  */
 final class IndexKeys {
+    /** Followed by the offset of the marker. */
+    static final byte ABORTED = 'a';
     /** Followed by segment base and batch base offset. */
     static final byte ENTRY = 'e';
     /** Followed by the log end offset at which the snapshot was taken. */

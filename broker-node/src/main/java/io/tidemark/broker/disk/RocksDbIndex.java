@@ -1,5 +1,6 @@
 package io.tidemark.broker.disk;
 
+import io.tidemark.broker.log.AbortedTransaction;
 import io.tidemark.broker.log.Disk;
 import io.tidemark.broker.log.IndexEntry;
 import io.tidemark.broker.log.OffsetIndex;
@@ -304,6 +305,54 @@ public final class RocksDbIndex implements OffsetIndex {
     }
 
     @Override
+    public void putAborted(PartitionId log, List<AbortedTransaction> aborted) throws IOException {
+        if (aborted.isEmpty()) {
+            return;
+        }
+        write(batch -> {
+            for (AbortedTransaction one : aborted) {
+                byte[] value = ByteBuffer.allocate(32)
+                        .putLong(one.producerId())
+                        .putLong(one.firstOffset())
+                        .putLong(one.stableOffset())
+                        .putLong(one.previousMarker())
+                        .array();
+                batch.put(IndexKeys.of(log, IndexKeys.ABORTED, one.markerOffset()), value);
+            }
+        });
+    }
+
+    @Override
+    public List<AbortedTransaction> aborted(PartitionId log, long from, long to, int most) throws IOException {
+        byte[] behind = IndexKeys.of(log, IndexKeys.ABORTED, to);
+        return with(database -> {
+            List<AbortedTransaction> found = new ArrayList<>();
+            try (RocksIterator iterator = database.newIterator()) {
+                iterator.seek(IndexKeys.of(log, IndexKeys.ABORTED, from));
+                while (found.size() < most
+                        && iterator.isValid()
+                        && Arrays.compareUnsigned(iterator.key(), behind) < 0) {
+                    ByteBuffer in = ByteBuffer.wrap(iterator.value());
+                    long marker = IndexKeys.lastOffset(iterator.key());
+                    found.add(new AbortedTransaction(in.getLong(), in.getLong(), marker, in.getLong(), in.getLong()));
+                    iterator.next();
+                }
+                iterator.status();
+            }
+            return found;
+        });
+    }
+
+    @Override
+    public void deleteAborted(PartitionId log, long from, long to) throws IOException {
+        // A range tombstone would slow down every later look-up, and usually there is nothing to delete.
+        if (!aborted(log, from, to, 1).isEmpty()) {
+            write(batch -> batch.deleteRange(
+                    IndexKeys.of(log, IndexKeys.ABORTED, from), IndexKeys.of(log, IndexKeys.ABORTED, to)));
+        }
+    }
+
+    @Override
     public void truncate(PartitionId log, long activeBase, long offset) throws IOException {
         write(batch -> {
             batch.deleteRange(
@@ -325,7 +374,7 @@ public final class RocksDbIndex implements OffsetIndex {
 
     @Override
     public void deleteLog(PartitionId log) throws IOException {
-        byte[] first = IndexKeys.first(log, IndexKeys.ENTRY);
+        byte[] first = IndexKeys.first(log, IndexKeys.ABORTED);
         byte[] behind = IndexKeys.behind(log, IndexKeys.SUMMARY);
         boolean any = with(database -> {
             try (RocksIterator iterator = database.newIterator()) {
@@ -364,7 +413,8 @@ public final class RocksDbIndex implements OffsetIndex {
         if (!others.isEmpty()) {
             write(batch -> {
                 for (PartitionId log : others) {
-                    batch.deleteRange(IndexKeys.first(log, IndexKeys.ENTRY), IndexKeys.behind(log, IndexKeys.SUMMARY));
+                    batch.deleteRange(
+                            IndexKeys.first(log, IndexKeys.ABORTED), IndexKeys.behind(log, IndexKeys.SUMMARY));
                 }
             });
             flush();

@@ -83,8 +83,7 @@ final class PartitionMetrics {
         sink.gauge(names.underReplicated, figures.underReplicated() ? 1 : 0);
         sink.gauge(names.underMinIsr, figures.underMinIsr() ? 1 : 0);
         sink.gauge(names.atMinIsr, figures.atMinIsr() ? 1 : 0);
-        // There are no transactions, so every record below the high watermark is stable.
-        sink.gauge(names.stableLag, 0);
+        sink.gauge(names.stableLag, figures.highWatermark() - figures.stableOffset());
         sink.gauge(names.inSync, figures.leads() ? figures.state().isr().size() : 0);
         sink.gauge(names.replicas, figures.leads() ? figures.state().replicas().size() : 0);
         sink.gauge(names.start, figures.logStart());

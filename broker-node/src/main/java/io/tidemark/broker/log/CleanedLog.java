@@ -2,6 +2,7 @@ package io.tidemark.broker.log;
 
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
@@ -15,11 +16,19 @@ public final class CleanedLog {
     private final SegmentList segments;
     private final OffsetIndex index;
     private final LogReader reader;
+    private final FlushProgress flushes;
     private volatile long firstDirty;
     /** The number of repairs, each of which may bring records that a running round has not seen. */
     private int repairs;
 
-    CleanedLog(PartitionId id, SegmentList segments, OffsetIndex index, LogReader reader, Completeness completeness) {
+    CleanedLog(
+            PartitionId id,
+            SegmentList segments,
+            OffsetIndex index,
+            LogReader reader,
+            FlushProgress flushes,
+            Completeness completeness) {
+        this.flushes = flushes;
         this.id = id;
         this.segments = segments;
         this.index = index;
@@ -65,13 +74,15 @@ public final class CleanedLog {
      * Returns the task that puts a finished segment in the place of its originals. Returns nothing if the log was cut
      * since the round began (G1.55), or if one of the originals has left it.
      *
-     * @param cleanedTo the end of the round: the records that replace the removed ones are below it
+     * @param cleanedTo the records that replace the removed ones are below this offset, and so are their markers
      */
     public Optional<SegmentSwap> swap(NewSegment replacement, long cleanedTo) {
         boolean current = replacement.generation == reader.generation()
                 && replacement.originals.stream().allMatch(original -> segments.holding(original.base()) == original);
+        long synced = flushes.recoveryPoint();
+        List<Segment> unsynced = cleanedTo > synced ? List.copyOf(segments.from(synced)) : List.of();
         return current
-                ? Optional.of(new SegmentSwap(id, segments, index, completeness, replacement, cleanedTo))
+                ? Optional.of(new SegmentSwap(id, segments, index, completeness, replacement, cleanedTo, unsynced))
                 : Optional.empty();
     }
 

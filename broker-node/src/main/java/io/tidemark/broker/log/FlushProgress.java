@@ -45,12 +45,15 @@ final class FlushProgress {
     }
 
     /** See {@link SegmentLog#needsFlush}; {@code end} is the current one of the log. */
-    boolean due(LogSettings.Flush limits, long end) {
-        return !underWay && (unsyncedBytes >= limits.bytes() || end - recoveryPoint >= limits.records());
+    boolean due(LogSettings.Flush limits, long end, AbortedTransactions aborted) {
+        return !underWay
+                && (unsyncedBytes >= limits.bytes()
+                        || end - recoveryPoint >= limits.records()
+                        || aborted.needsStoring());
     }
 
-    /** See {@link SegmentLog#flushTask}; {@code end} and {@code producers} are the current ones of the log. */
-    FlushTask take(long end, ProducerStates producers, LogSettings settings) {
+    /** See {@link SegmentLog#flushTask}; the offsets and the transactions are the current ones of the log. */
+    FlushTask take(long end, long logStart, LogTransactions transactions, LogSettings settings) {
         Check.that(!underWay, "one flush of a log at a time");
         underWay = true;
         List<Segment> dirty = new ArrayList<>();
@@ -61,14 +64,16 @@ final class FlushProgress {
             }
         }
         FlushTask.IndexPart part = null;
-        if (unindexedBytes >= settings.disk().flush().bytes()) {
+        if (unindexedBytes >= settings.disk().flush().bytes()
+                || transactions.aborted().needsStoring()) {
             Segment active = segments.active();
             part = new FlushTask.IndexPart(
                     id,
                     index,
                     active.base(),
                     active.index.takeUnstored(active.size, settings.index().storedBytes()),
-                    producers.copy(),
+                    transactions.aborted().unstored(),
+                    transactions.hasDoubts(logStart) ? null : transactions.producers().copy(),
                     active.base() + 1,
                     lastSnapshot);
             lastSnapshot = end;
@@ -81,12 +86,15 @@ final class FlushProgress {
     }
 
     /** See {@link SegmentLog#completed}. */
-    void completed(FlushTask task) throws IOException {
+    void completed(FlushTask task, AbortedTransactions aborted) throws IOException {
         Check.that(underWay, "a flush was taken before it is completed");
         underWay = false;
         task.release();
         if (task.succeeded()) {
             synced(task.end());
+            if (task.includesIndex()) {
+                aborted.stored(task.end());
+            }
         } else {
             directoryDirty |= task.includesDirectory();
         }

@@ -10,12 +10,17 @@ import java.util.List;
  * the loop with {@link SegmentLog#completed}.
  */
 public final class FlushTask {
-    /** The index entries and the producer snapshot to store after the data was synced. */
+    /**
+     * The index entries, aborted transactions and producer snapshot to store after the data was synced.
+     *
+     * @param producers null for no snapshot
+     */
     record IndexPart(
             PartitionId log,
             OffsetIndex index,
             long segmentBase,
             List<IndexEntry> entries,
+            List<AbortedTransaction> aborted,
             ProducerStates producers,
             long obsoleteSnapshotsFrom,
             long obsoleteSnapshotsTo) {}
@@ -48,8 +53,12 @@ public final class FlushTask {
         if (indexPart != null) {
             OffsetIndex index = indexPart.index();
             index.put(indexPart.log(), indexPart.segmentBase(), indexPart.entries());
-            index.putSnapshot(indexPart.log(), end, indexPart.producers().toBytes());
-            index.deleteSnapshots(indexPart.log(), indexPart.obsoleteSnapshotsFrom(), indexPart.obsoleteSnapshotsTo());
+            index.putAborted(indexPart.log(), indexPart.aborted());
+            if (indexPart.producers() != null) {
+                index.putSnapshot(indexPart.log(), end, indexPart.producers().toBytes());
+                index.deleteSnapshots(
+                        indexPart.log(), indexPart.obsoleteSnapshotsFrom(), indexPart.obsoleteSnapshotsTo());
+            }
             index.flush();
         }
         succeeded = true;
@@ -62,6 +71,10 @@ public final class FlushTask {
 
     boolean succeeded() {
         return succeeded;
+    }
+
+    boolean includesIndex() {
+        return indexPart != null;
     }
 
     boolean includesDirectory() {

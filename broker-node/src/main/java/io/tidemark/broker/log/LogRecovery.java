@@ -139,7 +139,7 @@ public final class LogRecovery {
             // Records up to logStart were deleted, and a crash took all records above it: no readable record is left.
             log.truncateFullyAndStartAt(logStart);
         } else {
-            log.producers(LogScan.producersAt(id, segments, index, end));
+            log.replayTransactions(exposed());
         }
         long highWatermark = Math.max(log.logStartOffset(), Math.min(exposed(), log.logEndOffset()));
         if (log.cleaned().completeFrom() <= log.logEndOffset()) {

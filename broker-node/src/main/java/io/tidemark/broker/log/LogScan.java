@@ -4,7 +4,6 @@ import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +17,11 @@ final class LogScan {
 
     private LogScan() {}
 
+    /** Receives a batch and its marker, which is null if it has none. */
+    interface Visitor {
+        void accept(BatchHeader header, EndMarker marker) throws IOException;
+    }
+
     /** Passes all batches that end above {@code from} and start below {@code to} to {@code consumer}, in order. */
     static void headers(
             PartitionId log,
@@ -26,7 +30,7 @@ final class LogScan {
             long from,
             long to,
             boolean checkSums,
-            BiConsumer<BatchHeader, EndMarker> consumer)
+            Visitor consumer)
             throws IOException {
         if (from >= to) {
             return;
@@ -214,36 +218,5 @@ final class LogScan {
         SegmentSummary summary = new SegmentSummary(segment.size, end, copy.maxTimestamp, lastEpoch[0]);
         index.putSummary(log, segment.base(), summary);
         return summary;
-    }
-
-    /**
-     * R5.35: the producer states at the log end offset {@code end}: those of the newest valid snapshot, updated with
-     * the batches behind it.
-     */
-    static ProducerStates producersAt(PartitionId log, SegmentList segments, OffsetIndex index, long end)
-            throws IOException {
-        long from = segments.first().base();
-        ProducerStates states = new ProducerStates();
-        Optional<OffsetIndex.Snapshot> snapshot = index.newestSnapshot(log, end);
-        Optional<ProducerStates> kept = snapshot.flatMap(found -> ProducerStates.fromBytes(found.states()));
-        if (kept.isPresent() && snapshot.get().offset() >= from) {
-            states = kept.get();
-            from = snapshot.get().offset();
-        }
-        boolean whole = true;
-        for (Segment segment : segments.from(from)) {
-            if (segment.base() > from) {
-                // A crash has lost the snapshot of this roll. Without it, later damage in a sealed segment would hide
-                // producers.
-                headers(log, segments, index, from, segment.base(), true, states::append);
-                from = segment.base();
-                whole &= segments.holding(from - 1).gaps().isEmpty();
-                if (whole) {
-                    index.putSnapshot(log, from, states.toBytes());
-                }
-            }
-        }
-        headers(log, segments, index, from, end, true, states::append);
-        return states;
     }
 }

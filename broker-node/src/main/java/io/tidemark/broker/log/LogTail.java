@@ -41,9 +41,9 @@ final class LogTail {
     }
 
     /**
-     * See {@link SegmentLog#stage}. Adds the batches to the index of the active segment and to the producers at once.
+     * See {@link SegmentLog#stage}. Adds the batches to the index of the active segment and to the transactions at once.
      */
-    void stage(ByteBuffer batches, int epoch, Segment active, ProducerStates producers, int memoryIndexBytes) {
+    void stage(ByteBuffer batches, int epoch, Segment active, LogTransactions transactions, int memoryIndexBytes) {
         int at = batches.position();
         Check.that(sizeOf(active) + batches.remaining() <= Integer.MAX_VALUE, "a segment stays below 2 GiB");
         while (at < batches.limit()) {
@@ -59,7 +59,7 @@ final class LogTail {
                 active.firstTimestamp = header.maxTimestamp();
             }
             active.maxTimestamp = Math.max(active.maxTimestamp, header.newestRecordMs());
-            producers.append(header, EndMarker.of(header, batches, at));
+            transactions.append(header, EndMarker.of(header, batches, at));
             stagedEnd = header.nextOffset();
             stagedBytes += header.sizeInBytes();
             at += header.sizeInBytes();

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Stores what can be rebuilt from the segments and may be lost at any time: positions of batches, segment summaries and
- * producer snapshots. A data directory has one index, which its logs and threads share. Writes reach the disk in the
- * order in which they were made, but are certain to be there only after {@link #flush}: a process that dies before
- * loses the newest ones. All methods may block.
+ * Stores what can be rebuilt from the segments and may be lost at any time: positions of batches, segment summaries,
+ * producer snapshots and aborted transactions. A data directory has one index, which its logs and threads share. Writes
+ * reach the disk in the order in which they were made, but are certain to be there only after {@link #flush}: a process
+ * that dies before loses the newest ones. All methods may block.
  */
 public interface OffsetIndex extends AutoCloseable {
     /** Adds entries of the segment with the base offset {@code segmentBase}. */
@@ -34,6 +34,14 @@ public interface OffsetIndex extends AutoCloseable {
 
     /** Drops the snapshots whose offset lies in [from, to). */
     void deleteSnapshots(PartitionId log, long from, long to) throws IOException;
+
+    void putAborted(PartitionId log, List<AbortedTransaction> aborted) throws IOException;
+
+    /** The first {@code most} aborted transactions whose marker offset lies in [from, to), in ascending order. */
+    List<AbortedTransaction> aborted(PartitionId log, long from, long to, int most) throws IOException;
+
+    /** Drops the aborted transactions whose marker offset lies in [from, to). */
+    void deleteAborted(PartitionId log, long from, long to) throws IOException;
 
     /**
      * Deletes the entries at or above {@code offset}, and the summaries of all segments from {@code activeBase} on, the

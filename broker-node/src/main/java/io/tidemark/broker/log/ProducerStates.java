@@ -8,36 +8,32 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
  * Remembers the idempotent producers of one log, so that a retried batch is recognised (R5.30-R5.35). Leader and
- * followers build the same states from the batches that they append. Uses no clock, file or thread. Of a transaction
- * only the start offset is kept, while it is open.
+ * followers build the same states from the batches that they append. They also tell which transactions are open, and
+ * which ones a marker aborts. Uses no clock, file or thread.
  */
 public final class ProducerStates {
     private static final byte VERSION = 2;
     private static final int BATCH_BYTES = 4 + 4 + 8 + 8 + 8;
 
     private final Map<Long, ProducerState> byId;
-    /** The producer ids of the open transactions, by their start offsets. */
-    private final NavigableMap<Long, Long> open = new TreeMap<>();
+    private final UnstableTransactions unstable;
+    /** The offset of the newest marker that has aborted a transaction; -1 if there is none. */
+    private long newestAborted;
 
     public ProducerStates() {
-        this(new HashMap<>());
+        this(new HashMap<>(), new UnstableTransactions(), -1);
     }
 
-    private ProducerStates(Map<Long, ProducerState> byId) {
+    private ProducerStates(Map<Long, ProducerState> byId, UnstableTransactions unstable, long newestAborted) {
         this.byId = byId;
-        byId.forEach((id, state) -> {
-            if (state.openTransactionStart() >= 0) {
-                open.put(state.openTransactionStart(), id);
-            }
-        });
+        this.unstable = unstable;
+        this.newestAborted = newestAborted;
     }
 
     /** Adds {@code delta} to {@code sequence} (both not negative); sequences wrap from 2^31-1 to 0. */
@@ -56,7 +52,9 @@ public final class ProducerStates {
 
     /** Passes the producers that have an open transaction to {@code each}, the oldest transaction first. */
     public void forEachOpen(BiConsumer<Long, ProducerState> each) {
-        open.forEach((start, id) -> each.accept(id, byId.get(id)));
+        for (Long id : unstable.openProducers()) {
+            each.accept(id, byId.get(id));
+        }
     }
 
     /** The state of a producer; that of an unknown one has epoch -1 and no open transaction. */
@@ -71,7 +69,7 @@ public final class ProducerStates {
     public ProducerVerdict check(BatchHeader header) {
         long id = header.producerId();
         ProducerVerdict verdict = check(id, header.producerEpoch(), header.baseSequence(), header.lastSequence());
-        if (open.isEmpty()
+        if (unstable.oldestOpen() == Long.MAX_VALUE
                 || header.isTransactional()
                 || verdict instanceof ProducerVerdict.Duplicate
                 || verdict instanceof ProducerVerdict.InvalidEpoch) {
@@ -117,19 +115,38 @@ public final class ProducerStates {
      * Updates the states for an appended batch, on leaders and followers alike.
      *
      * @param marker of that batch; null if it has none
+     * @return the transaction that the batch aborts; null if it aborts none
      */
-    public void append(BatchHeader header, EndMarker marker) {
+    public AbortedTransaction append(BatchHeader header, EndMarker marker) {
         if (!header.hasProducerId()) {
-            return;
+            return null;
         }
         ProducerState before = get(header.producerId());
         ProducerState after = before.after(header, marker);
         byId.put(header.producerId(), after);
-        if (before.openTransactionStart() < 0 && after.openTransactionStart() >= 0) {
-            open.put(after.openTransactionStart(), header.producerId());
-        } else if (before.openTransactionStart() >= 0 && after.openTransactionStart() < 0) {
-            open.remove(before.openTransactionStart());
+        long first = before.openTransactionStart();
+        if (first < 0 && after.openTransactionStart() >= 0) {
+            unstable.opened(after.openTransactionStart(), header.producerId());
+        } else if (first >= 0 && marker != null) {
+            unstable.ended(first, header.baseOffset());
+            return marker.commit() ? null : aborted(header, first);
         }
+        return null;
+    }
+
+    private AbortedTransaction aborted(BatchHeader marker, long firstOffset) {
+        long previous = newestAborted;
+        newestAborted = marker.baseOffset();
+        long stable = Math.min(unstable.oldestOpen(), marker.nextOffset());
+        return new AbortedTransaction(marker.producerId(), firstOffset, newestAborted, stable, previous);
+    }
+
+    UnstableTransactions unstable() {
+        return unstable;
+    }
+
+    long newestAborted() {
+        return newestAborted;
     }
 
     /**
@@ -142,17 +159,18 @@ public final class ProducerStates {
 
     /** The start offset of the oldest open transaction, if there is one (part of R1.3). */
     public OptionalLong oldestOpenTransaction() {
-        return open.isEmpty() ? OptionalLong.empty() : OptionalLong.of(open.firstKey());
+        long oldest = unstable.oldestOpen();
+        return oldest == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(oldest);
     }
 
     /** An independent copy; cheap, since the states themselves are shared and immutable. */
     public ProducerStates copy() {
-        return new ProducerStates(new HashMap<>(byId));
+        return new ProducerStates(new HashMap<>(byId), unstable.copy(), newestAborted);
     }
 
     /** The serialized form that the index stores; see FORMAT.md. */
     public byte[] toBytes() {
-        int size = 1 + 4;
+        int size = 1 + 4 + 8 + unstable.endedBytes();
         for (ProducerState state : byId.values()) {
             size += 8 + 2 + 8 + 8 + 4 + 1 + state.batches().size() * BATCH_BYTES;
         }
@@ -166,6 +184,7 @@ public final class ProducerStates {
                 out.putLong(batch.firstOffset()).putLong(batch.lastOffset()).putLong(batch.timestamp());
             }
         });
+        unstable.writeEnded(out.putLong(newestAborted));
         return out.array();
     }
 
@@ -178,7 +197,7 @@ public final class ProducerStates {
                 return Optional.empty();
             }
             int producers = in.getInt();
-            Map<Long, ProducerState> byId = new HashMap<>();
+            ProducerStates states = new ProducerStates();
             for (int i = 0; i < producers; i++) {
                 long id = in.getLong();
                 short epoch = in.getShort();
@@ -194,14 +213,23 @@ public final class ProducerStates {
                     batches.add(new ProducerState.Batch(
                             in.getInt(), in.getInt(), in.getLong(), in.getLong(), in.getLong()));
                 }
-                byId.put(id, new ProducerState(epoch, batches, lastTimestamp, open, coordinatorEpoch));
+                states.byId.put(id, new ProducerState(epoch, batches, lastTimestamp, open, coordinatorEpoch));
+                if (open >= 0) {
+                    states.unstable.opened(open, id);
+                }
             }
-            return in.hasRemaining() ? Optional.empty() : Optional.of(new ProducerStates(byId));
+            // The brokers that wrote version 1 refused transactions.
+            if (version == VERSION) {
+                states.newestAborted = in.getLong();
+                states.unstable.readEnded(in);
+            }
+            return in.hasRemaining() ? Optional.empty() : Optional.of(states);
         } catch (BufferUnderflowException e) {
             return Optional.empty();
         }
     }
 
+    /** Compares the producers only: the ended transactions depend on the high watermark, too. */
     @Override
     public boolean equals(Object other) {
         return other instanceof ProducerStates states && states.byId.equals(byId);

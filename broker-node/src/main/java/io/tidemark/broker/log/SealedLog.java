@@ -36,12 +36,15 @@ public final class SealedLog {
     private final EpochHistory epochs;
     private final List<SealedSegment> segments = new ArrayList<>();
     private final Set<Long> producers = new HashSet<>();
+    private final AbortedTransactions aborted;
+    private final long decidedTo;
     private final long firstDirty;
     private final long logBytes;
     private Limit limit = Limit.ACTIVE_SEGMENT;
     private long limitOffset;
 
-    SealedLog(SegmentLog log, OffsetIndex index, int generation, long firstDirty, long highWatermark) {
+    /** @param undecided the first offset of the oldest transaction whose outcome is not known for certain */
+    SealedLog(SegmentLog log, OffsetIndex index, int generation, long highWatermark, long undecided) {
         this.id = log.id();
         this.files = log.segments();
         this.index = index;
@@ -49,11 +52,13 @@ public final class SealedLog {
         this.repairs = log.cleaned().repairs();
         this.settings = log.settings();
         this.epochs = log.epochs();
-        this.firstDirty = firstDirty;
+        this.firstDirty = log.cleaned().firstDirty();
+        this.aborted = log.transactions().aborted().copy();
+        this.decidedTo = Math.min(highWatermark, log.logEndOffset());
         this.logBytes = log.sizeInBytes();
         limitOffset = files.active().base();
         lower(highWatermark, Limit.HIGH_WATERMARK);
-        log.producers().oldestOpenTransaction().ifPresent(start -> lower(start, Limit.OPEN_TRANSACTION));
+        lower(undecided, Limit.OPEN_TRANSACTION);
         lower(log.recoveryPoint(), Limit.NOT_SYNCED);
         if (log.logEndOffset() < log.cleaned().completeFrom()) {
             lower(0, Limit.INCOMPLETE_COPY);
@@ -95,6 +100,16 @@ public final class SealedLog {
     /** The size of the whole log, with the segments that are not among these. */
     public long logBytes() {
         return logBytes;
+    }
+
+    /** Blocking: the aborted transactions that begin below {@code to} and end at or above {@code from}. */
+    public List<AbortedTransaction> aborted(long from, long to) throws IOException {
+        return aborted.between(from, to);
+    }
+
+    /** Every transaction with a batch in the segments that compaction gets has its marker below this offset. */
+    public long decidedTo() {
+        return decidedTo;
     }
 
     /** True if the producer had not expired. */

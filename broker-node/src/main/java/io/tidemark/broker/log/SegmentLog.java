@@ -38,7 +38,7 @@ public final class SegmentLog {
     private final LogRetention retention;
     private final CleanedLog cleaned;
     private LogSettings settings;
-    private ProducerStates producers = new ProducerStates();
+    private LogTransactions transactions;
     private volatile long logStart;
 
     private boolean broken;
@@ -81,7 +81,8 @@ public final class SegmentLog {
         this.logStart = bounds.logStart();
         this.rolls = new RollRule(id, segments.active());
         this.retention = new LogRetention(this, index);
-        this.cleaned = new CleanedLog(id, segments, index, reader, completeness);
+        this.cleaned = new CleanedLog(id, segments, index, reader, flushes, completeness);
+        this.transactions = new LogTransactions(id, index, new ProducerStates());
     }
 
     public PartitionId id() {
@@ -126,7 +127,12 @@ public final class SegmentLog {
 
     /** The idempotent producers, including those of staged batches. */
     public ProducerStates producers() {
-        return producers;
+        return transactions.producers();
+    }
+
+    /** The transactions, including those of staged batches. A truncation or a rebuild replaces the object. */
+    public LogTransactions transactions() {
+        return transactions;
     }
 
     public CleanedLog cleaned() {
@@ -135,7 +141,13 @@ public final class SegmentLog {
 
     /** Returns the segments that compaction may read and replace now (G1.2). */
     public SealedLog sealed(long highWatermark) {
-        return new SealedLog(this, index, reader.generation(), cleaned.firstDirty(), highWatermark);
+        long undecided = Math.min(transactions.firstUnstable(highWatermark), transactions.firstInDoubt(logStart));
+        return new SealedLog(this, index, reader.generation(), highWatermark, undecided);
+    }
+
+    /** Returns the segments that may be scrubbed and repaired now. Transactions do not limit them. */
+    public SealedLog sealedForRepair(long highWatermark) {
+        return new SealedLog(this, index, reader.generation(), highWatermark, Long.MAX_VALUE);
     }
 
     public int segmentCount() {
@@ -159,7 +171,7 @@ public final class SegmentLog {
         int latest = epochs.history().latestEpoch();
         Check.that(epoch == latest, "staged epoch is the latest epoch", epoch, latest);
         tail.stage(
-                batches, epoch, segments.active(), producers, settings.index().memoryBytes());
+                batches, epoch, segments.active(), transactions, settings.index().memoryBytes());
     }
 
     /** Writes all staged batches with one gathering write and returns the new log end offset. */
@@ -201,8 +213,9 @@ public final class SegmentLog {
             return;
         }
         storeIndexOf(old);
-        index.putSnapshot(id, tail.end(), producers.toBytes());
-        index.deleteSnapshots(id, old.base() + 1, tail.end());
+        if (transactions.store(tail.end(), logStart)) {
+            index.deleteSnapshots(id, old.base() + 1, tail.end());
+        }
         old.agesFromMs = old.maxTimestamp;
         segments.dropIndexes(settings.disk().hotBytes());
         segments.create(tail.end());
@@ -282,17 +295,34 @@ public final class SegmentLog {
         }
     }
 
+    /** True if a search has found that the index lacks aborted transactions (T3.17). */
+    public boolean lacksAborted() {
+        return transactions.aborted().incompleteFrom(segments.first().base());
+    }
+
+    /**
+     * Blocking: derives the transactions from the batches again: from the first segment on if {@link #lacksAborted},
+     * else from the newest snapshot on. No flush may be under way.
+     */
+    public void rebuildTransactions() throws IOException {
+        checkNothingStaged();
+        if (lacksAborted()) {
+            index.deleteSnapshots(id, segments.first().base() + 1, Long.MAX_VALUE);
+        }
+        replayTransactions(transactions.highWatermark());
+    }
+
     // ---------------------------------------------------------------------------------------------- durability
 
     /** True if enough was written since the last flush to take a {@link #flushTask}. */
     public boolean needsFlush() {
-        return flushes.due(settings.disk().flush(), tail.end());
+        return flushes.due(settings.disk().flush(), tail.end(), transactions.aborted());
     }
 
     /** Returns a task that syncs everything written so far. One at a time; no batch may be staged. */
     public FlushTask flushTask() {
         checkNothingStaged();
-        return flushes.take(tail.end(), producers, settings);
+        return flushes.take(tail.end(), logStart, transactions, settings);
     }
 
     /** Blocking: takes a {@link #flushTask}, runs it and completes it. */
@@ -304,7 +334,7 @@ public final class SegmentLog {
 
     /** Takes back a task, whether it has run or not. If it succeeded, {@link #recoveryPoint} rises. */
     public void completed(FlushTask task) throws IOException {
-        flushes.completed(task);
+        flushes.completed(task, transactions.aborted());
     }
 
     /**
@@ -336,7 +366,7 @@ public final class SegmentLog {
             segments.syncDirectory();
         }
         storeIndexOf(segments.active());
-        index.putSnapshot(id, tail.end(), producers.toBytes());
+        transactions.store(tail.end(), logStart);
         flushes.synced(tail.end());
         broken = true;
         segments.close();
@@ -411,7 +441,7 @@ public final class SegmentLog {
         tail.moveTo(cut.end());
         flushes.snapshotAt(cut.last().base());
         epochs.cut(epochs.history().truncateFromEnd(cut.end()));
-        producers = LogScan.producersAt(id, segments, index, cut.end());
+        replayTransactions(transactions.highWatermark());
     }
 
     /** Blocking: deletes all records and starts an empty log at {@code offset} (R6.24, R6.35); durable on return. */
@@ -425,7 +455,7 @@ public final class SegmentLog {
         tail.moveTo(offset);
         logStart = offset;
         flushes.restartAt(offset);
-        producers = new ProducerStates();
+        transactions = new LogTransactions(id, index, new ProducerStates());
         epochs.cut(EpochHistory.EMPTY);
         cleaned.completeness.reset(0);
     }
@@ -454,7 +484,7 @@ public final class SegmentLog {
 
     /** R5.35: forgets producers that have not written for too long. */
     public void forgetSilentProducers(long nowMs) {
-        producers.expire(nowMs, settings.producerIdExpirationMs());
+        producers().expire(nowMs, settings.producerIdExpirationMs());
     }
 
     /** True if {@link #deleteOldSegments} would change anything. Does not block (G2.4). */
@@ -486,6 +516,7 @@ public final class SegmentLog {
             // recovery rebuild it.
             persistEpochs(epochs.history());
             index.deleteSnapshots(id, 0, segments.first().base());
+            index.deleteAborted(id, 0, segments.first().base());
         }
         return deleted;
     }
@@ -517,8 +548,8 @@ public final class SegmentLog {
         Check.that(tail.nothingStaged(), "staged batches are written before anything else");
     }
 
-    void producers(ProducerStates recovered) {
-        this.producers = recovered;
+    void replayTransactions(long highWatermark) throws IOException {
+        transactions = LogTransactions.replay(id, segments, index, tail.end(), highWatermark);
     }
 
     SegmentList segments() {

@@ -27,6 +27,8 @@ public final class SegmentSwap {
     private final OffsetIndex index;
     private final Completeness completeness;
     private final long cleanedTo;
+    /** The segments that may have unsynced batches below {@link #cleanedTo}. */
+    private final List<Segment> unsynced;
 
     SegmentSwap(
             PartitionId id,
@@ -34,17 +36,20 @@ public final class SegmentSwap {
             OffsetIndex index,
             Completeness completeness,
             NewSegment replacement,
-            long cleanedTo) {
+            long cleanedTo,
+            List<Segment> unsynced) {
         this.id = id;
         this.files = files;
         this.index = index;
         this.completeness = completeness;
         this.replacement = replacement;
         this.cleanedTo = cleanedTo;
+        this.unsynced = unsynced;
     }
 
     /** Blocking. After an IOException the log must be abandoned. */
     public void run() throws IOException {
+        syncMarkers();
         long base = replacement.base;
         SegmentSummary summary = replacement.summary();
         completeness.cleans(cleanedTo);
@@ -66,6 +71,16 @@ public final class SegmentSwap {
                 replacement.originals.stream().map(Segment::path).toList());
         index.put(id, base, replacement.index.takeUnstored(summary.size(), 0));
         index.putSummary(id, base, summary);
+    }
+
+    /** G1.13: a power loss must not take the marker of a transaction whose records have replaced others. */
+    private void syncMarkers() throws IOException {
+        for (Segment segment : unsynced) {
+            segment.file().sync();
+        }
+        if (!unsynced.isEmpty()) {
+            files.syncDirectory();
+        }
     }
 
     private static void complete(Disk disk, Path decided, long base, List<Path> originals) throws IOException {

@@ -45,6 +45,7 @@ public final class LogCompaction implements Cleanable {
         if (!wanted()) {
             return;
         }
+        TransactionRebuild.ifIndexLacksAny(partition, damage);
         work.add(new Work() {
             @Override
             public boolean afterWrite() {

@@ -34,6 +34,8 @@ final class LogRepair {
     private SealedSegment segment;
     private SegmentRepair repair;
     private NewSegment finished;
+    /** True once a segment was replaced. */
+    private boolean repaired;
 
     LogRepair(OpenPartition partition, DamageWatch damage, int source, OffsetRange skip) {
         this.partition = partition;
@@ -73,7 +75,7 @@ final class LogRepair {
             @Override
             public ReplicaEvent run() {
                 work.pause(partition.log()::sealDamage, () -> {
-                    sealed = partition.log().sealed(Long.MAX_VALUE);
+                    sealed = partition.log().sealedForRepair(Long.MAX_VALUE);
                     segments = sealed.segments().stream()
                             .filter(SealedSegment::damaged)
                             .iterator();
@@ -88,6 +90,9 @@ final class LogRepair {
     private void nextSegment() {
         damage.tell();
         if (!segments.hasNext()) {
+            if (repaired) {
+                TransactionRebuild.afterRepair(partition, damage);
+            }
             work.tell(new ReplicaEvent.RepairEnded());
             return;
         }
@@ -128,6 +133,7 @@ final class LogRepair {
         }
         partition.swap(finished, repair.cleanedTo(), swapped -> {
             if (swapped) {
+                repaired = true;
                 partition.log().cleaned().dirtyFrom(segment.base());
                 damage.forget();
                 OpenPartition.LOG.warn(

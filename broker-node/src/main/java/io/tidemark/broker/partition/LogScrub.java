@@ -56,7 +56,7 @@ public final class LogScrub implements Scrubbable {
     /** Offers the log. Segments that are offered for the second time become cold: the page cache may have lost them. */
     public void offerTo(Scrubber scrubber) {
         work.run(() -> {
-            SealedLog log = partition.log().sealed(partition.highWatermark());
+            SealedLog log = partition.log().sealedForRepair(partition.highWatermark());
             long coldTo = offeredTo;
             for (SealedSegment segment : log.segments()) {
                 offeredTo = segment.end();

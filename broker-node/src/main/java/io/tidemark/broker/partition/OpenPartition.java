@@ -45,6 +45,7 @@ final class OpenPartition {
     private SegmentLog log;
     private boolean told;
     private volatile long highWatermark;
+    private long stableOffset;
 
     OpenPartition(
             PartitionId id, LogName name, LoopServices loop, TopicSettings settings, ReplicaSettings replicaSettings) {
@@ -63,6 +64,8 @@ final class OpenPartition {
         replica = new Replica(
                 id, replicaSettings, log.logStartOffset(), log.logEndOffset(), opened.highWatermark(), log.epochs());
         replica.completeFrom(log.cleaned().completeFrom());
+        replica.firstUnstable(offset -> log.transactions().firstUnstable(offset));
+        stableOffset = replica.stableOffset();
     }
 
     /** Counts for the topic, and for all topics together. */
@@ -124,6 +127,13 @@ final class OpenPartition {
 
     void highWatermark(long mark) {
         highWatermark = mark;
+        log.transactions().highWatermarkMoved(mark);
+        stableOffset = replica.stableOffset();
+    }
+
+    /** While the partition is paused its log belongs to another thread, and the last known value is returned. */
+    long stableOffset() {
+        return replica == null || work.paused() ? Math.min(stableOffset, highWatermark) : replica.stableOffset();
     }
 
     /**

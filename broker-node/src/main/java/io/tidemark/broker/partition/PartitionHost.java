@@ -133,6 +133,11 @@ public final class PartitionHost {
         return partition.highWatermark();
     }
 
+    /** The last stable offset of this replica, whether it leads or not (T3.9); 0 before the log is open. */
+    public long stableOffset() {
+        return partition.stableOffset();
+    }
+
     /** The size of the log in bytes; 0 before it is open. */
     public long sizeInBytes() {
         return log() == null ? 0 : log().sizeInBytes();

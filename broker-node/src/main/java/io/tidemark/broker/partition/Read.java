@@ -1,6 +1,10 @@
 package io.tidemark.broker.partition;
 
+import io.tidemark.broker.log.AbortedTransaction;
+import io.tidemark.broker.log.AbortedTransactions;
 import io.tidemark.broker.log.DamagedLogException;
+import io.tidemark.broker.log.IncompleteIndexException;
+import io.tidemark.broker.log.LogTransactions;
 import io.tidemark.broker.log.ReadResult;
 import io.tidemark.broker.replica.Effects;
 import io.tidemark.broker.replica.Fetch;
@@ -11,6 +15,8 @@ import io.tidemark.broker.traffic.ReplicationQuota;
 import io.tidemark.broker.work.Work;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * One read of a partition. First the replica decides whether the read is allowed. A follower's fetch can change the
@@ -112,7 +118,9 @@ final class Read extends Work {
         }
         ReadResult result;
         try {
-            result = read(allowed.limit());
+            // A truncation or a rebuild may have lowered the last stable offset since a repeated read was allowed.
+            result = read(
+                    committed() ? Math.min(allowed.limit(), partition.replica().stableOffset()) : allowed.limit());
         } catch (DamagedLogException e) {
             damage.met(offset);
             damaged(allowed);
@@ -126,17 +134,11 @@ final class Read extends Work {
             if (quota != null) {
                 quota.moved(read.slice().length(), nowMs);
             }
-            if (fetch instanceof Fetch.OfConsumer) {
-                partition.countForTopic(Counted.BYTES_OUT, read.slice().length());
+            if (committed()) {
+                findAborted(read, allowed);
+            } else {
+                give(read, allowed, List.of());
             }
-            sink.read(
-                    read.slice(),
-                    read.nextOffset() < allowed.limit(),
-                    highWatermark(allowed),
-                    // G3.5: a repair has no use for the stable offset, and learns in its place how far this log is
-                    // compacted.
-                    forRepair() ? partition.log().cleaned().completeFrom() : allowed.stableOffset(),
-                    allowed.logStart());
         } else if (result instanceof ReadResult.Cold cold) {
             warm(cold.warm());
         } else if (result instanceof ReadResult.Damaged) {
@@ -146,6 +148,64 @@ final class Read extends Work {
         } else {
             nothing(allowed);
         }
+    }
+
+    private void give(ReadResult.Slice read, ReadVerdict.Allowed allowed, List<AbortedTransaction> aborted) {
+        if (fetch instanceof Fetch.OfConsumer) {
+            partition.countForTopic(Counted.BYTES_OUT, read.slice().length());
+        }
+        boolean more = read.nextOffset() < allowed.limit();
+        // G3.5: a repair has no use for the stable offset, and learns in its place how far this log is compacted.
+        long stable = forRepair() ? partition.log().cleaned().completeFrom() : allowed.stableOffset();
+        if (aborted.isEmpty()) {
+            sink.read(read.slice(), more, highWatermark(allowed), stable, allowed.logStart());
+        } else {
+            sink.readCommitted(read.slice(), more, highWatermark(allowed), stable, allowed.logStart(), aborted);
+        }
+    }
+
+    // ---- read_committed ----
+
+    private boolean committed() {
+        return fetch instanceof Fetch.OfConsumer consumer && consumer.committed();
+    }
+
+    /** T3.12, G3.12: gives the batches with their aborted transactions, unless damage hides the outcome of one. */
+    private void findAborted(ReadResult.Slice read, ReadVerdict.Allowed allowed) {
+        LogTransactions transactions = partition.log().transactions();
+        long damagedAt = transactions.damageAffecting(offset, read.nextOffset());
+        if (damagedAt >= 0) {
+            read.slice().release();
+            sink.refused(partition.replica().errorAtDamage(damagedAt), allowed.highWatermark(), allowed.logStart());
+        } else if (transactions.aborted().inMemory(offset)) {
+            give(read, allowed, transactions.aborted().recentBetween(offset, read.nextOffset()));
+        } else {
+            searchIndex(read, allowed, transactions);
+        }
+    }
+
+    /** Searches on another thread. If the transactions are replaced meanwhile, the whole read is repeated. */
+    private void searchIndex(ReadResult.Slice read, ReadVerdict.Allowed allowed, LogTransactions searched) {
+        AbortedTransactions list = searched.aborted().copy();
+        List<AbortedTransaction> found = new ArrayList<>();
+        partition.read(
+                () -> found.addAll(list.between(offset, read.nextOffset())),
+                problem -> partition
+                        .work()
+                        .run(
+                                () -> {
+                                    if (problem == null && partition.log().transactions() == searched) {
+                                        give(read, allowed, found);
+                                    } else {
+                                        read.slice().release();
+                                        TransactionRebuild.ifIndexLacksAny(partition, damage);
+                                        repeat(problem instanceof IncompleteIndexException ? null : problem);
+                                    }
+                                },
+                                () -> {
+                                    read.slice().release();
+                                    refuse();
+                                }));
     }
 
     private boolean forRepair() {
@@ -187,10 +247,12 @@ final class Read extends Work {
 
     /** Loads the records into memory on another thread, and then repeats the read. */
     private void warm(Runnable warm) {
-        partition.read(warm::run, problem -> {
-            coldProblem = problem;
-            partition.work().add(this);
-        });
+        partition.read(warm::run, this::repeat);
+    }
+
+    private void repeat(Throwable problem) {
+        coldProblem = problem;
+        partition.work().add(this);
     }
 
     private void nothing(ReadVerdict.Allowed allowed) {

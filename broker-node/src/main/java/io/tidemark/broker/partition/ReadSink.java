@@ -1,7 +1,9 @@
 package io.tidemark.broker.partition;
 
+import io.tidemark.broker.log.AbortedTransaction;
 import io.tidemark.broker.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
+import java.util.List;
 
 /** Receives the result of one read: exactly one call, on the partition loop. */
 public interface ReadSink {
@@ -10,6 +12,21 @@ public interface ReadSink {
      * @param more true if there are more readable records behind those returned
      */
     void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart);
+
+    /**
+     * Takes the place of {@link #read} if the consumer reads with read_committed and must drop records.
+     *
+     * @param aborted the aborted transactions that overlap the slice (T3.12)
+     */
+    default void readCommitted(
+            FileSlice slice,
+            boolean more,
+            long highWatermark,
+            long stableOffset,
+            long logStart,
+            List<AbortedTransaction> aborted) {
+        throw new IllegalStateException("this reader does not read with read_committed");
+    }
 
     void diverges(int epoch, long endOffset, long highWatermark, long logStart);
 

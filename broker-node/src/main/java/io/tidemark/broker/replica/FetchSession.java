@@ -46,6 +46,7 @@ public final class FetchSession {
         private PartitionId id;
         private Want want;
         private long sentHighWatermark = -1;
+        private long sentStableOffset = -1;
         private long sentLogStart = -1;
         private boolean watched;
         /** True if the reader has sent its position and no read has passed that on to the partition yet. */
@@ -71,15 +72,16 @@ public final class FetchSession {
         }
 
         /**
-         * R4.31: true if an answer without records or error must still have a row, because the high watermark or the
-         * log start has changed.
+         * R4.31: true if an answer without records or error must still have a row, because the high watermark, the
+         * last stable offset or the log start has changed.
          */
-        public boolean news(long highWatermark, long logStart) {
-            return highWatermark != sentHighWatermark || logStart != sentLogStart;
+        public boolean news(long highWatermark, long stableOffset, long logStart) {
+            return highWatermark != sentHighWatermark || stableOffset != sentStableOffset || logStart != sentLogStart;
         }
 
-        public void sent(long highWatermark, long logStart) {
+        public void sent(long highWatermark, long stableOffset, long logStart) {
             sentHighWatermark = highWatermark;
+            sentStableOffset = stableOffset;
             sentLogStart = logStart;
         }
 

@@ -266,7 +266,7 @@ final class Following {
     ReadVerdict consumerFetch(Fetch.OfConsumer fetch) {
         ErrorCode error = ReadRules.epochError(fetch.leaderEpoch(), state.leaderEpoch());
         ReadVerdict refusal = ReadRules.refusal(error, fetch, log);
-        return refusal != null ? refusal : ReadRules.upToHighWatermark(log);
+        return refusal != null ? refusal : ReadRules.allowed(fetch, log);
     }
 
     /**

@@ -41,7 +41,7 @@ final class LeaderReads {
         return new ReadVerdict.Allowed(
                 log.writtenEnd(),
                 log.highWatermark(),
-                log.highWatermark(),
+                log.stableOffset(),
                 log.logStart(),
                 !leader.partition().isr().contains(fetch.replicaId()));
     }
@@ -54,7 +54,7 @@ final class LeaderReads {
         }
         int nearest = nearest(fetch);
         return nearest == leader.self()
-                ? ReadRules.upToHighWatermark(log)
+                ? ReadRules.allowed(fetch, log)
                 : new ReadVerdict.Elsewhere(nearest, log.highWatermark(), log.logStart());
     }
 
@@ -85,8 +85,8 @@ final class LeaderReads {
             // R3.22: an earlier leader may have exposed records above this high watermark.
             return OffsetQuery.Answer.refused(ErrorCode.OFFSET_NOT_AVAILABLE);
         }
-        return new OffsetQuery.Answer(
-                ErrorCode.NONE, query.fromClient() ? log.highWatermark() : log.writtenEnd(), leader.leaderEpoch());
+        long end = query.fromClient() ? log.visibleEnd(query.committed()) : log.writtenEnd();
+        return new OffsetQuery.Answer(ErrorCode.NONE, end, leader.leaderEpoch());
     }
 
     /**

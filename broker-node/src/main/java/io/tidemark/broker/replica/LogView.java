@@ -2,6 +2,7 @@ package io.tidemark.broker.replica;
 
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochHistory;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Tracks the offsets of the log as the replica knows them. Invariant: storedStart <= logStart <= highWatermark <= end
@@ -28,6 +29,9 @@ final class LogView {
 
     /** While the log ends below this offset, it lacks records that compaction has removed for later ones (G1.37). */
     private long completeFrom;
+
+    /** See {@link Replica#firstUnstable}. */
+    private LongUnaryOperator firstUnstable = offset -> Long.MAX_VALUE;
 
     LogView(long logStart, long end, long highWatermark, EpochHistory epochs) {
         this.logStart = logStart;
@@ -61,6 +65,20 @@ final class LogView {
 
     long highWatermark() {
         return highWatermark;
+    }
+
+    /** T3.9: the last stable offset. Every transaction that begins below it has a marker below the high watermark. */
+    long stableOffset() {
+        return Math.max(logStart, Math.min(highWatermark, firstUnstable.applyAsLong(highWatermark)));
+    }
+
+    void firstUnstable(LongUnaryOperator ofLog) {
+        firstUnstable = ofLog;
+    }
+
+    /** T3.11: the offset up to which a consumer may read. */
+    long visibleEnd(boolean committed) {
+        return committed ? stableOffset() : highWatermark;
     }
 
     EpochHistory epochs() {

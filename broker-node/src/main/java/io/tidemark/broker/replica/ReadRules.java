@@ -45,9 +45,9 @@ final class ReadRules {
         return new ReadVerdict.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, log.highWatermark(), log.logStart());
     }
 
-    /** Consumers read up to the high watermark. */
-    static ReadVerdict upToHighWatermark(LogView log) {
-        long limit = log.highWatermark();
-        return new ReadVerdict.Allowed(limit, limit, limit, log.logStart(), false);
+    /** Consumers read up to the high watermark, or with read_committed up to the last stable offset (T3.11). */
+    static ReadVerdict allowed(Fetch.OfConsumer fetch, LogView log) {
+        return new ReadVerdict.Allowed(
+                log.visibleEnd(fetch.committed()), log.highWatermark(), log.stableOffset(), log.logStart(), false);
     }
 }

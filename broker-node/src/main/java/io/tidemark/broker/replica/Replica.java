@@ -7,6 +7,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Decides what one replica of a partition does: a state machine from (state, event, now) to (state, effects).
@@ -54,6 +55,14 @@ public final class Replica {
     /** Sets, before the first event, the offset from which on a compacted log is complete (G1.37). */
     public void completeFrom(long offset) {
         log.completeFrom(offset);
+    }
+
+    /**
+     * Sets, before the first event, the function that answers for an offset: where does the oldest transaction begin
+     * that has no marker below it? The answer is Long.MAX_VALUE if there is none.
+     */
+    public void firstUnstable(LongUnaryOperator ofLog) {
+        log.firstUnstable(ofLog);
     }
 
     public Effects step(MonoTime time, ReplicaEvent event) {
@@ -150,6 +159,9 @@ public final class Replica {
             }
         } else if (event instanceof ReplicaEvent.RecordsDamaged found) {
             damage.found(found.ranges(), state, now, effects);
+        } else if (event instanceof ReplicaEvent.TransactionsRebuilt) {
+            effects.add(new Effect.HighWatermarkMoved(log.highWatermark()));
+            watchers.markMoved(effects);
         } else if (event instanceof ReplicaEvent.RepairEnded) {
             damage.repairEnded(state, now, effects);
         } else if (event instanceof ReplicaEvent.RepairOrdered order) {
@@ -381,6 +393,11 @@ public final class Replica {
 
     public long highWatermark() {
         return log.highWatermark();
+    }
+
+    /** The last stable offset (T3.9). */
+    public long stableOffset() {
+        return log.stableOffset();
     }
 
     /** R3.17: retention may delete below this offset; 0 unless this replica leads. */

@@ -13,6 +13,7 @@ import io.tidemark.model.OffsetRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Writes a damaged segment anew: its whole batches, and between them those that a source has for the gaps (G3.4). Damage
@@ -147,6 +148,9 @@ public final class SegmentRepair {
     /** G3.9: covers the gap with empty batches, as far as it lies in the range that an operator has given up. */
     public void skip(OffsetRange lost) throws IOException {
         long to = Math.min(lost.to(), gapEnd());
+        if (lost.from() <= wanted && wanted < to && wanted > logStart) {
+            refuseIfTransactionIsOpen();
+        }
         while (lost.from() <= wanted && wanted < to) {
             int epoch = log.epochs().epochAt(wanted);
             long epochEnd = log.epochs().endOffsetFor(epoch, to).offset();
@@ -155,6 +159,16 @@ public final class SegmentRepair {
             fill(BatchBuilder.empty(wanted, Math.min(Math.min(to, epochEnd), wanted + Integer.MAX_VALUE), epoch));
         }
         nextGap();
+    }
+
+    /** G3.12: without its marker a transaction would take the outcome of the next one of its producer. */
+    private void refuseIfTransactionIsOpen() throws IOException {
+        OptionalLong open = OpenBeforeGap.oldest(log, segment, wanted);
+        if (open.isPresent()) {
+            throw new IOException(gaps.get(current).offsets() + " cannot be given up: the marker of the transaction"
+                    + " that begins at offset " + open.getAsLong() + " may be there. Delete the records below offset "
+                    + gapEnd() + " instead (kafka-delete-records)");
+        }
     }
 
     private void fill(ByteBuffer batch) throws IOException {

@@ -2,6 +2,7 @@ package io.tidemark.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.log.AbortedTransaction;
 import io.tidemark.broker.log.IndexEntry;
 import io.tidemark.broker.log.OffsetIndex;
 import io.tidemark.broker.log.SegmentSummary;
@@ -43,6 +44,7 @@ class RocksDbIndexTest {
             index.putSummary(log, 30, SUMMARY);
             index.putSnapshot(log, 30, new byte[] {1});
             index.putSnapshot(log, 40, new byte[] {2});
+            index.putAborted(log, List.of(aborted(10), aborted(20), aborted(30)));
         }
     }
 
@@ -66,6 +68,26 @@ class RocksDbIndexTest {
             assertThat(index.summary(log, 30)).contains(SUMMARY);
             assertThat(index.newestSnapshot(log, 99)).isPresent();
         }
+    }
+
+    private static AbortedTransaction aborted(long marker) {
+        return new AbortedTransaction(7, marker - 3, marker, marker - 2, marker - 10);
+    }
+
+    /** T3.15. */
+    @Test
+    void abortedTransactionsAreFoundAndDeletedByTheirMarkers() throws IOException {
+        assertThat(index.aborted(LOG, 11, Long.MAX_VALUE, 9)).containsExactly(aborted(20), aborted(30));
+        assertThat(index.aborted(LOG, 10, 30, 9)).containsExactly(aborted(10), aborted(20));
+        assertThat(index.aborted(LOG, 0, 99, 1)).containsExactly(aborted(10));
+        index.deleteAborted(LOG, 20, Long.MAX_VALUE);
+        assertThat(index.aborted(LOG, 0, 99, 9)).containsExactly(aborted(10));
+
+        index.deleteLog(LOG);
+        assertThat(index.aborted(LOG, 0, 99, 9)).isEmpty();
+        index.keepOnly(Set.of(AFTER));
+        assertThat(index.aborted(BEFORE, 0, 99, 9)).isEmpty();
+        assertThat(index.aborted(AFTER, 0, 99, 9)).hasSize(3);
     }
 
     @Test

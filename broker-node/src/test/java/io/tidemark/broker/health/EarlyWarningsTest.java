@@ -106,8 +106,9 @@ class EarlyWarningsTest {
     }
 
     private static PartitionFigures figures(Explanation why) {
+        LogName orders = new LogName("orders", 0);
         return new PartitionFigures(
-                new LogName("orders", 0), STATE, true, false, false, 0, 120, 100, 0, 1, 0, 0, 0, 0, why.leadership());
+                orders, STATE, true, false, false, 0, 120, 100, 100, 0, 1, 0, 0, 0, 0, why.leadership());
     }
 
     @Test

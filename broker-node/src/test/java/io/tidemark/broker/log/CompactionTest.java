@@ -16,8 +16,6 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.AfterEach;
@@ -109,23 +107,6 @@ class CompactionTest {
         rig.log.forgetSilentProducers(Long.MAX_VALUE);
         keyed.write(0, "a=7").seal().compact();
         assertThat(keyed.shape()).containsExactly("0-7 7:a=7");
-    }
-
-    @Test
-    void recordsOfTransactionsStayAndReplaceNothing() throws IOException {
-        keyed.write(0, "a=1 a=2");
-        keyed.append(MemoryRecords.withTransactionalRecords(
-                        2, Compression.NONE, 9, (short) 0, 0, 0, keyed.records("a=3 a=4"))
-                .buffer());
-        assertThat(keyed.seal().compact()).as("rounds while it is open").isZero();
-        keyed.append(MemoryRecords.withEndTransactionMarker(
-                        4, 4, 0, 9, (short) 0, new EndTransactionMarker(ControlRecordType.ABORT, 0))
-                .buffer());
-
-        keyed.seal().compact();
-
-        assertThat(keyed.shape()).hasSize(3).startsWith("0-1 1:a=2", "2-3 2:a=3 3:a=4");
-        assertThat(keyed.batches().get(1).isTransactional()).isTrue();
     }
 
     /** G1.23. */

@@ -121,6 +121,32 @@ public final class MemoryOffsetIndex implements OffsetIndex {
         }
     }
 
+    private static Key abortedKey(PartitionId log, long markerOffset) {
+        return new Key(log, 'a', 0, markerOffset);
+    }
+
+    @Override
+    public void putAborted(PartitionId log, List<AbortedTransaction> aborted) {
+        aborted.forEach(one -> live.put(abortedKey(log, one.markerOffset()), one));
+    }
+
+    @Override
+    public List<AbortedTransaction> aborted(PartitionId log, long from, long to, int most) {
+        List<AbortedTransaction> found = new ArrayList<>();
+        for (Object one : live.subMap(abortedKey(log, from), abortedKey(log, to)).values()) {
+            if (found.size() == most) {
+                break;
+            }
+            found.add((AbortedTransaction) one);
+        }
+        return found;
+    }
+
+    @Override
+    public void deleteAborted(PartitionId log, long from, long to) {
+        live.subMap(abortedKey(log, from), abortedKey(log, to)).clear();
+    }
+
     @Override
     public void truncate(PartitionId log, long activeBase, long offset) {
         live.subMap(entry(log, activeBase, offset), new Key(log, 'f', 0, 0)).clear();

@@ -178,13 +178,14 @@ class FetchSessionsTest {
         FetchSession session = new FetchSession(5, false, 0);
         session.update(List.of(row(A, 1)), List.of(), new ArrayList<>());
         FetchSession.Partition a = session.partition(A);
-        assertThat(a.news(0, 0)).isTrue();
-        a.sent(10, 2);
-        assertThat(a.news(10, 2)).isFalse();
-        assertThat(a.news(11, 2)).isTrue();
-        assertThat(a.news(10, 3)).isTrue();
+        assertThat(a.news(0, 0, 0)).isTrue();
+        a.sent(10, 5, 2);
+        assertThat(a.news(10, 5, 2)).isFalse();
+        assertThat(a.news(11, 5, 2)).isTrue();
+        assertThat(a.news(10, 6, 2)).isTrue();
+        assertThat(a.news(10, 5, 3)).isTrue();
         a.sentError();
-        assertThat(a.news(10, 2)).as("after an error the next good answer").isTrue();
+        assertThat(a.news(10, 5, 2)).as("after an error the next good answer").isTrue();
     }
 
     @Test
@@ -254,14 +255,14 @@ class FetchSessionsTest {
         session.found(partition, before);
         partition.takeWatch();
         partition.takeTold();
-        partition.sent(10, 0);
+        partition.sent(10, 5, 0);
         session.found(partition, before);
         assertThat(partition.takeWatch()).isFalse();
 
         session.found(partition, after);
         assertThat(partition.takeWatch()).isTrue();
         assertThat(partition.takeTold()).isTrue();
-        assertThat(partition.news(10, 0)).isTrue();
+        assertThat(partition.news(10, 5, 0)).isTrue();
         session.changed(before);
         assertThat(session.takeDirty()).isEmpty();
         session.changed(after);

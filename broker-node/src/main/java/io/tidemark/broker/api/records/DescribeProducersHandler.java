@@ -23,8 +23,6 @@ import org.apache.kafka.common.requests.DescribeProducersResponse;
  * not.
  */
 final class DescribeProducersHandler implements ApiHandler {
-    private static final int NO_COORDINATOR = -1;
-
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
 
@@ -68,7 +66,7 @@ final class DescribeProducersHandler implements ApiHandler {
                 .setProducerEpoch(state.epoch())
                 .setLastSequence(state.lastSequence())
                 .setLastTimestamp(state.lastTimestamp())
-                .setCoordinatorEpoch(NO_COORDINATOR)
+                .setCoordinatorEpoch(state.coordinatorEpoch())
                 .setCurrentTxnStartOffset(state.openTransactionStart())));
         return producers;
     }

@@ -43,7 +43,6 @@ final class FetchAnswer {
                 .setPartitionIndex(partition.name.partition())
                 .setErrorCode(error.code())
                 .setHighWatermark(highWatermark)
-                .setLastStableOffset(highWatermark)
                 .setLogStartOffset(logStart);
     }
 
@@ -97,7 +96,8 @@ final class FetchAnswer {
                     || row.divergingEpoch().epoch() >= 0
                     || row.preferredReadReplica() >= 0
                     || row.records().sizeInBytes() > 0;
-            if (!full && !content && !partition.news(row.highWatermark(), row.logStartOffset())) {
+            boolean news = partition.news(row.highWatermark(), row.lastStableOffset(), row.logStartOffset());
+            if (!full && !content && !news) {
                 continue;
             }
             if (content) {
@@ -106,7 +106,7 @@ final class FetchAnswer {
             if (error) {
                 partition.sentError();
             } else {
-                partition.sent(row.highWatermark(), row.logStartOffset());
+                partition.sent(row.highWatermark(), row.lastStableOffset(), row.logStartOffset());
             }
             FetchSession.Name name = partition.name;
             response.put(

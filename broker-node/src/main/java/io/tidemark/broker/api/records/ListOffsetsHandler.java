@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.TopicState;
 import java.util.function.Supplier;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -92,7 +93,8 @@ public final class ListOffsetsHandler implements ApiHandler {
             } else {
                 bound = OffsetQuery.Bound.LOOKUP;
             }
-            host.reads().offset(new OffsetQuery(asked.currentLeaderEpoch(), bound, fromClient()), found -> {
+            boolean committed = request.isolationLevel() == IsolationLevel.READ_COMMITTED;
+            host.reads().offset(new OffsetQuery(asked.currentLeaderEpoch(), bound, fromClient(), committed), found -> {
                 if (found.error() != ErrorCode.NONE) {
                     done(() -> error(Errors.forCode(found.error().clientCode())));
                 } else if (bound != OffsetQuery.Bound.LOOKUP) {

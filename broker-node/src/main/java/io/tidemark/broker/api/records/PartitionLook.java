@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.records;
 
+import io.tidemark.broker.log.AbortedTransaction;
 import io.tidemark.broker.log.FileSlice;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.partition.PartitionHost;
@@ -9,6 +10,7 @@ import io.tidemark.broker.replica.FetchSession;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
+import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -106,6 +108,17 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
 
     @Override
     public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
+        readCommitted(slice, more, highWatermark, stableOffset, logStart, List.of());
+    }
+
+    @Override
+    public void readCommitted(
+            FileSlice slice,
+            boolean more,
+            long highWatermark,
+            long stableOffset,
+            long logStart,
+            List<AbortedTransaction> aborted) {
         if (slice != null) {
             host.damage().gave(fetch.client(), want.offset());
         }
@@ -113,7 +126,14 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
             @Override
             public void run() {
                 FetchResponseData.PartitionData row =
-                        row(Errors.NONE, highWatermark, logStart).setLastStableOffset(stableOffset);
+                        FetchAnswer.row(partition, Errors.NONE, highWatermark, logStart);
+                row.setLastStableOffset(stableOffset);
+                for (int i = 0; i < aborted.size(); i++) {
+                    row.abortedTransactions()
+                            .add(new FetchResponseData.AbortedTransaction()
+                                    .setProducerId(aborted.get(i).producerId())
+                                    .setFirstOffset(aborted.get(i).firstOffset()));
+                }
                 fetch.found(partition, row, slice, more, added);
             }
         });
@@ -121,30 +141,28 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
 
     @Override
     public void diverges(int epoch, long endOffset, long highWatermark, long logStart) {
-        fetch.home()
-                .execute(() -> fetch.answerNow(
-                        partition,
-                        row(Errors.NONE, highWatermark, logStart)
-                                .setDivergingEpoch(new FetchResponseData.EpochEndOffset()
-                                        .setEpoch(epoch)
-                                        .setEndOffset(endOffset))));
+        FetchResponseData.PartitionData row = row(Errors.NONE, highWatermark, logStart)
+                .setDivergingEpoch(
+                        new FetchResponseData.EpochEndOffset().setEpoch(epoch).setEndOffset(endOffset));
+        fetch.home().execute(() -> fetch.answerNow(partition, row));
     }
 
     @Override
     public void elsewhere(int replica, long highWatermark, long logStart) {
-        fetch.home()
-                .execute(() -> fetch.answerNow(
-                        partition, row(Errors.NONE, highWatermark, logStart).setPreferredReadReplica(replica)));
+        FetchResponseData.PartitionData row =
+                row(Errors.NONE, highWatermark, logStart).setPreferredReadReplica(replica);
+        fetch.home().execute(() -> fetch.answerNow(partition, row));
     }
 
     @Override
     public void refused(ErrorCode error, long highWatermark, long logStart) {
-        fetch.home()
-                .execute(() ->
-                        fetch.refused(partition, row(Errors.forCode(error.clientCode()), highWatermark, logStart)));
+        FetchResponseData.PartitionData row = row(Errors.forCode(error.clientCode()), highWatermark, logStart);
+        fetch.home().execute(() -> fetch.refused(partition, row));
     }
 
+    /** Creates the row of an outcome without records. Called on the partition loop. */
     private FetchResponseData.PartitionData row(Errors error, long highWatermark, long logStart) {
-        return FetchAnswer.row(partition, error, highWatermark, logStart);
+        return FetchAnswer.row(partition, error, highWatermark, logStart)
+                .setLastStableOffset(highWatermark < 0 ? -1 : host.stableOffset());
     }
 }
