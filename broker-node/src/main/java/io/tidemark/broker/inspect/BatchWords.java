@@ -2,6 +2,7 @@ package io.tidemark.broker.inspect;
 
 import io.tidemark.broker.log.BatchCursor.Batch;
 import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.log.EndMarker;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,10 +34,17 @@ final class BatchWords {
         if (compression(header) != CompressionType.NONE) {
             text.append(", ").append(compression(header).name);
         }
-        if (header.isTransactional()) {
-            text.append(header.isControl() ? ", transaction marker" : ", transactional");
+        EndMarker marker = batch.marker();
+        if (marker != null) {
+            text.append(", " + outcome(marker) + " marker of coordinator epoch " + marker.coordinatorEpoch());
+        } else if (header.isTransactional()) {
+            text.append(header.isControl() ? ", control batch" : ", transactional");
         }
         return text.toString();
+    }
+
+    private static String outcome(EndMarker marker) {
+        return marker.commit() ? "COMMIT" : "ABORT";
     }
 
     static Map<String, Object> json(Batch batch) {
@@ -57,6 +65,10 @@ final class BatchWords {
         row.put("compression", compression(header).name);
         row.put("transactional", header.isTransactional());
         row.put("control", header.isControl());
+        if (batch.marker() != null) {
+            row.put("marker", outcome(batch.marker()));
+            row.put("coordinatorEpoch", batch.marker().coordinatorEpoch());
+        }
         return row;
     }
 

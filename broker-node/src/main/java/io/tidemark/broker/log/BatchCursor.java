@@ -8,8 +8,12 @@ import java.util.Iterator;
  * Reads the batch headers of a log in order, for {@link PartitionFiles}. All methods block; one thread at a time.
  */
 public final class BatchCursor {
-    /** A batch, and where it is: at {@code position} in the file {@code segment}. */
-    public record Batch(Path segment, int position, BatchHeader header) {}
+    /**
+     * A batch, and where it is: at {@code position} in the file {@code segment}.
+     *
+     * @param marker null unless the batch ends a transaction
+     */
+    public record Batch(Path segment, int position, BatchHeader header, EndMarker marker) {}
 
     private final Segment active;
     private final Iterator<Segment> segments;
@@ -53,7 +57,7 @@ public final class BatchCursor {
             }
             next = header.nextOffset();
             if (next > from) {
-                return new Batch(segment.path(), scanner.batchPosition(), header);
+                return new Batch(segment.path(), scanner.batchPosition(), header, scanner.marker(header));
             }
         }
         return null;

@@ -67,6 +67,14 @@ class LogToolTest {
     }
 
     @Test
+    void inspectShowsTheOutcomeOfAMarker() throws IOException {
+        rigs.get(0).append(1, Batches.marker(50, 1, 7, 0, true, 4));
+        rigs.get(0).append(1, Batches.marker(51, 1, 7, 1, false, 5));
+        assertThat(run("inspect", "topic", "3", "--batches").out())
+                .containsSubsequence("COMMIT marker of coordinator epoch 4", "ABORT marker of coordinator epoch 5");
+    }
+
+    @Test
     void inspectShowsSegmentsAndBatches() {
         Run segments = run("inspect", "topic", "3");
         assertThat(segments.status()).as(segments.err()).isZero();
