@@ -12,7 +12,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Builds v2 batches for tests with Kafka's own code. */
-final class Batches {
+public final class Batches {
     private Batches() {}
 
     /**
@@ -34,14 +34,15 @@ final class Batches {
                 .buffer();
     }
 
-    static ByteBuffer transactional(long base, int epoch, int count, long producerId, int producerEpoch, int sequence) {
+    public static ByteBuffer transactional(
+            long base, int epoch, int count, long producerId, int producerEpoch, int sequence) {
         SimpleRecord[] records = records(base, count, base);
         return MemoryRecords.withTransactionalRecords(
                         base, Compression.NONE, producerId, (short) producerEpoch, sequence, epoch, records)
                 .buffer();
     }
 
-    static ByteBuffer marker(
+    public static ByteBuffer marker(
             long base, int epoch, long producerId, int producerEpoch, boolean commit, int coordinatorEpoch) {
         EndTransactionMarker marker =
                 new EndTransactionMarker(commit ? ControlRecordType.COMMIT : ControlRecordType.ABORT, coordinatorEpoch);

@@ -7,7 +7,7 @@ import io.tidemark.model.PartitionId;
 import java.util.function.Consumer;
 
 /** For a loop whose partitions follow no leader. */
-public final class NoFetchers implements LoopFetchers {
+public class NoFetchers implements LoopFetchers {
     @Override
     public void start(FollowingPartition partition, int leader, int leaderEpoch) {}
 

@@ -72,6 +72,7 @@ abstract class HandDrivenBroker {
 
     final FakeQuorum quorum = new FakeQuorum();
     final Queue<Runnable> blocking = new ArrayDeque<>();
+    RocksDbIndex index;
     DataDirectory directory;
     PartitionLoop loop;
     Partitions partitions;
@@ -94,7 +95,8 @@ abstract class HandDrivenBroker {
         RealDisk disk = new RealDisk();
         Path data = Files.createDirectory(
                 root.resolve("data-" + loops + settings.disk().synced()));
-        directory = DataDirectory.open(disk, data, RocksDbIndex.open(disk, data.resolve("index")), "boot", "run");
+        index = RocksDbIndex.open(disk, data.resolve("index"));
+        directory = DataDirectory.open(disk, data, index, "boot", "run");
         directory.startLoading();
         directory.allLogsOpened(settings.disk().synced());
         PartitionPorts ports = new PartitionPorts(

@@ -1,0 +1,275 @@
+package io.tidemark.broker.api.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.api.FakeCall;
+import io.tidemark.broker.api.TestBroker;
+import io.tidemark.broker.log.Batches;
+import io.tidemark.broker.partition.FollowingPartition;
+import io.tidemark.broker.partition.NoFetchers;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.scrub.Copy;
+import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.TopicState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeProducersRequest;
+import org.apache.kafka.common.requests.DescribeProducersResponse;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Reads a partition with read_committed (T3.11, T3.12). It gets its transactions as a follower of broker 2. */
+@Tag("core")
+class ReadCommittedTest extends HandDrivenBroker {
+    private static final long PRODUCER = 7;
+
+    private final List<ByteBuffer> sent = new ArrayList<>();
+    private TopicState topic;
+    private PartitionId id;
+    private FollowingPartition following;
+    /** True if broker 2 answers a repair. */
+    private boolean repairs;
+
+    @BeforeEach
+    void follow() {
+        loop.wire(partitions, new NoFetchers() {
+            @Override
+            public void start(FollowingPartition partition, int leader, int leaderEpoch) {
+                following = partition;
+            }
+
+            @Override
+            public void copy(PartitionId partition, int replica, int leaderEpoch, long offset, Consumer<Copy> then) {
+                then.accept(repairs ? new Copy(sent.get((int) offset), offset + 1, 0) : null);
+            }
+        });
+        quorum.register(2, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", 2));
+        quorum.submit(new QuorumCommand.CreateTopics(
+                List.of(new QuorumCommand.NewTopic("t", 1, 2, List.of(), Map.of())), false, "test"));
+        topic = quorum.get().topic("t");
+        id = new PartitionId(topic.id(), 0);
+        elect(2);
+        configure("internal.segment.bytes", "1");
+    }
+
+    @Test
+    void waitingFetchGetsNothingUntilTheMarkerIsReplicated() {
+        replicate("data", "commit", "data");
+        FakeCall waiting = read(2, FOR_EVER_MS);
+        replicate("data");
+        append("abort", 4);
+        assertThat(waiting.answer).isNotDone();
+        assertThat(host().stableOffset()).isEqualTo(2);
+
+        answer(null, EpochAndOffset.UNDEFINED, 5);
+
+        assertThat(words(waiting)).isEqualTo("records, stable 5 of 5, aborted [7@2]");
+    }
+
+    @Test
+    void readUncommittedPassesTheStableOffsetAndLearnsIt() {
+        replicate("data", "abort", "data");
+        FakeCall call = fetchFrom(topic, FetchMetadata.INITIAL, 0, 2, 0);
+        settle();
+        assertThat(words(call)).isEqualTo("records, stable 2 of 3, aborted []");
+    }
+
+    @Test
+    void errorRowHasTheStableOffset() {
+        replicate("data", "commit", "data");
+        FetchResponseData.PartitionData row = row(read(9, 0));
+        assertThat(row.errorCode()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
+        assertThat(row.lastStableOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void leaderLimitsFetchesAndListOffsets() {
+        replicate("data", "abort", "data", "data");
+        elect(1);
+        configure();
+
+        assertThat(words(read(0, 0))).isEqualTo("records, stable 2 of 4, aborted [7@0]");
+        assertThat(words(read(2, 0))).isEqualTo("nothing, stable 2 of 4, aborted []");
+        assertThat(offset(ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_COMMITTED))
+                .isEqualTo(2);
+        assertThat(offset(ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED))
+                .isEqualTo(4);
+        assertThat(offset(2, IsolationLevel.READ_COMMITTED)).isEqualTo(-1);
+        assertThat(offset(2, IsolationLevel.READ_UNCOMMITTED)).isEqualTo(2);
+    }
+
+    /** T3.18. */
+    @Test
+    void stableOffsetIsNotBelowTheLogStart() {
+        replicate("data", "data", "data");
+        following.heard(
+                new ReplicaEvent.FetchAnswered(1, 3, ErrorCode.NONE, EpochAndOffset.UNDEFINED, 3, 2, List.of()));
+        settle();
+        assertThat(words(read(2, 0))).isEqualTo("nothing, stable 2 of 3, aborted []");
+    }
+
+    /** T3.15, T3.17, TX17. After a truncation only the index has the older aborted transactions. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void abortedTransactionsComeFromTheIndexOrFromTheSegments(boolean indexLost) throws IOException {
+        replicate("data", "abort", "data", "commit");
+        truncateLastBatch();
+        assertThat(host().log().transactions().aborted().inMemory(0)).isFalse();
+        if (indexLost) {
+            index.deleteLog(id);
+        }
+        assertThat(words(read(0, 0))).isEqualTo("records, stable 2 of 3, aborted [7@0]");
+    }
+
+    /** G3.12: without the ABORT marker at offset 1, the COMMIT marker at 3 would seem to end the batch at 0. */
+    @Test
+    void recordsBeforeADamagedMarkerAreRefusedUntilTheRepair() throws IOException {
+        replicate("data", "abort", "data", "commit", "data");
+        Path file;
+        try (Stream<Path> files = Files.walk(root)) {
+            file = files.filter(path -> path.endsWith("00000000000000000001.log"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(file, bytes);
+        index.deleteLog(id);
+        truncateLastBatch();
+        assertThat(row(read(0, 0)).errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
+        assertThat(words(read(2, 0))).isEqualTo("records, stable 4 of 4, aborted []");
+
+        repairs = true;
+        nowMs += 2_000;
+        settle();
+        settle();
+
+        assertThat(words(read(0, 0))).isEqualTo("records, stable 4 of 4, aborted [7@0]");
+    }
+
+    /** T2.26. */
+    @Test
+    void describeProducersHasTheCoordinatorEpoch() {
+        replicate("data", "commit", "data");
+        DescribeProducersRequestData request = new DescribeProducersRequestData();
+        request.topics()
+                .add(new DescribeProducersRequestData.TopicRequest()
+                        .setName("t")
+                        .setPartitionIndexes(List.of(0)));
+        FakeCall call = new FakeCall(new DescribeProducersRequest.Builder(request).build());
+        new DescribeProducersHandler(quorum, partitions).handle(call);
+        settle();
+        var response = ((DescribeProducersResponse) call.answer.join()).data();
+        assertThat(response.topics().get(0).partitions().get(0).activeProducers())
+                .map(producer -> producer.coordinatorEpoch() + " " + producer.currentTxnStartOffset())
+                .containsExactly("5 2");
+    }
+
+    /** Begins the next leader epoch; broker 2 leads in epoch 1. */
+    private void elect(int leader) {
+        quorum.apply(
+                new MetadataRecord.PartitionChanged(id, leader, null, null, null, null, null, null, null, null, null));
+    }
+
+    private PartitionHost host() {
+        return loop.host(id);
+    }
+
+    /** Appends a batch with one offset for each word, and raises the high watermark above it. */
+    private void replicate(String... batches) {
+        for (String batch : batches) {
+            append(batch, sent.size() + 1);
+        }
+    }
+
+    private void append(String batch, long highWatermark) {
+        int offset = sent.size();
+        sent.add(
+                batch.equals("data")
+                        ? Batches.transactional(offset, 0, 1, PRODUCER, 0, offset)
+                        : Batches.marker(offset, 0, PRODUCER, 0, batch.equals("commit"), 5));
+        answer(sent.get(offset), EpochAndOffset.UNDEFINED, highWatermark);
+    }
+
+    private void truncateLastBatch() {
+        answer(null, new EpochAndOffset(0, sent.size() - 1), sent.size() - 1);
+    }
+
+    private void answer(ByteBuffer batch, EpochAndOffset diverging, long highWatermark) {
+        long end = host().log().logEndOffset();
+        List<ReplicaEvent.FetchedBatch> batches =
+                batch == null ? List.of() : List.of(new ReplicaEvent.FetchedBatch(end, end, 0, 0, batch.limit()));
+        following.fetched(
+                new ReplicaEvent.FetchAnswered(1, end, ErrorCode.NONE, diverging, highWatermark, 0, batches),
+                batch,
+                () -> {});
+        settle();
+        settle();
+    }
+
+    private FakeCall read(long offset, int waitMs) {
+        FetchRequest.PartitionData row =
+                new FetchRequest.PartitionData(ClusterView.uuid(topic.id()), offset, 0, 1 << 20, Optional.empty());
+        FakeCall call = new FakeCall(
+                FetchRequest.Builder.forConsumer(FETCH_VERSION, waitMs, 1, Map.of(new TopicPartition("t", 0), row))
+                        .isolationLevel(IsolationLevel.READ_COMMITTED)
+                        .metadata(FetchMetadata.INITIAL)
+                        .build(FETCH_VERSION));
+        fetch.handle(call);
+        settle();
+        settle();
+        return call;
+    }
+
+    private static String words(FakeCall call) {
+        FetchResponseData.PartitionData row = row(call);
+        assertThat(Errors.forCode(row.errorCode())).isEqualTo(Errors.NONE);
+        return (row.records().sizeInBytes() > 0 ? "records" : "nothing") + ", stable " + row.lastStableOffset() + " of "
+                + row.highWatermark() + ", aborted "
+                + row.abortedTransactions().stream()
+                        .map(one -> one.producerId() + "@" + one.firstOffset())
+                        .toList();
+    }
+
+    private long offset(long timestamp, IsolationLevel isolation) {
+        FakeCall call = new FakeCall(ListOffsetsRequest.Builder.forConsumer(true, isolation)
+                .setTargetTimes(List.of(new ListOffsetsTopic()
+                        .setName("t")
+                        .setPartitions(List.of(new ListOffsetsPartition().setTimestamp(timestamp)))))
+                .build());
+        new ListOffsetsHandler(quorum, partitions).handle(call);
+        settle();
+        var response = ((ListOffsetsResponse) call.answer.join()).data();
+        assertThat(response.topics().get(0).partitions().get(0).errorCode()).isZero();
+        return response.topics().get(0).partitions().get(0).offset();
+    }
+}
