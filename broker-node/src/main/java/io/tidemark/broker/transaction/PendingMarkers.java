@@ -97,19 +97,19 @@ final class PendingMarkers {
         Delivery delivery = ending == null || !ending.marker().equals(sent.marker())
                 ? null
                 : ending.deliveries().get(sent.partition());
-        if (delivery == null) {
+        // Only the leader of the last attempt counts. Until it has the marker, it cannot tell that attempt from the
+        // marker of an old client's next transaction (T0.6).
+        if (delivery == null || !sent.leader().equals(delivery.leader)) {
             return false;
         }
         if (error == ErrorCode.NONE) {
             ending.deliveries().remove(sent.partition());
             return ending.deliveries().isEmpty() && endings.remove(sent.id()) != null;
         }
-        if (sent.leader().equals(delivery.leader)) {
-            delivery.lastError = error;
-            delivery.retryAtMs = nowMs + delivery.pauseMs;
-            delivery.pauseMs = Math.min(2 * delivery.pauseMs, LONGEST_PAUSE_MS);
-            earliestMs = Math.min(earliestMs, delivery.retryAtMs);
-        }
+        delivery.lastError = error;
+        delivery.retryAtMs = nowMs + delivery.pauseMs;
+        delivery.pauseMs = Math.min(2 * delivery.pauseMs, LONGEST_PAUSE_MS);
+        earliestMs = Math.min(earliestMs, delivery.retryAtMs);
         return false;
     }
 
