@@ -67,7 +67,7 @@ public final class Coordinator {
     private long wallMs;
     private List<CoordinatorEffect> effects;
 
-    /** The first event must be {@link CoordinatorEvent.MetadataChanged}. */
+    /** The first event must be {@link CoordinatorEvent.MetadataChanged}. The first turn may have records to append. */
     public Coordinator(TransactionSettings settings, Loaded loaded, MonoTime now, WallTime wall) {
         this.settings = settings;
         this.epoch = loaded.epoch();
@@ -79,7 +79,9 @@ public final class Coordinator {
         for (StateRecord record : loaded.records()) {
             table.put(record, now.ms(), wall.ms());
             if (record.transaction().state().ending()) {
-                // T2.24: the record does not say which partitions have their markers.
+                // T2.24: the record does not say which partitions have their markers. They wait for a record of this
+                // epoch, which keeps the predecessor's unreplicated Complete record from coming back.
+                log.proveLeadership();
                 log.holdMarkers(record);
             }
         }
