@@ -10,7 +10,7 @@ sealed interface Decision {
     /** The request waits for an unused producer id. */
     Decision NEEDS_ID = new NeedsId();
 
-    /** The open transaction has the partitions already. */
+    /** A leader's question is about partitions that the open transaction has already. */
     Decision CONTAINED = new Contained();
 
     /** The request is a retry of the one that has led to this state. */

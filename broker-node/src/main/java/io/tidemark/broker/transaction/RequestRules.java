@@ -28,7 +28,9 @@ final class RequestRules {
         } else if (known.state().ending()) {
             return Decision.WAIT;
         } else if (request instanceof Request.Add add) {
-            return add(known, add.partitions(), false, wallMs);
+            // T2.28: unlike a leader, a client cannot tell that the yes is a deposed coordinator's.
+            Decision decision = add(known, add.partitions(), false, wallMs);
+            return decision instanceof Decision.Contained ? Decision.REPEAT : decision;
         } else if (request instanceof Request.Register register) {
             return add(known, register.partitions(), true, wallMs);
         }
