@@ -185,12 +185,14 @@ public final class Participant {
             entry.registered = producer.epoch();
             entry.doubtMs = nowMs + settings.maxTimeoutMs();
             entry.pauseMs = 0;
-        } else if (asked.request() instanceof Request.Inquire) {
+        } else if (!(asked.request() instanceof Request.Inquire)) {
+            refuse(entry, producer, answer.error());
+        } else if (answer.error() == ErrorCode.TRANSACTION_ABORTABLE) {
             entry.aborting = true;
             effects.add(new ParticipantEffect.Abort(
                     new Marker(producer, false, Math.max(0, known.coordinatorEpoch()), false, Marker.NO_DECISION)));
         } else {
-            refuse(entry, producer, answer.error());
+            pause(entry);
         }
         advance(entry);
     }
