@@ -131,8 +131,16 @@ public final class Participant {
     /** Releases the batches that need not wait, and asks the next question. Called after each change of an entry. */
     private void advance(Entry entry) {
         ProducerView known = log.apply(entry.producerId);
-        while (!entry.batches.isEmpty() && needNotWait(entry, entry.batches.peek().producer().epoch(), known)) {
-            releaseFirst(entry, ErrorCode.NONE);
+        while (!entry.batches.isEmpty()) {
+            short epoch = entry.batches.peek().producer().epoch();
+            if (needNotWait(entry, epoch, known)) {
+                releaseFirst(entry, ErrorCode.NONE);
+            } else if (epoch < entry.registered) {
+                // A late batch must not hold up registered ones, which later batches would overtake.
+                releaseFirst(entry, ErrorCode.INVALID_PRODUCER_EPOCH);
+            } else {
+                break;
+            }
         }
         if (entry.question == null && !entry.aborting && entry.askAgainMs == NEVER) {
             if (known.open() && known.epoch() != entry.registered) {
