@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Finds untested code in the two cores: makes thousands of small changes (PIT) and runs the table and property tests on
+# Finds untested code in the cores: makes thousands of small changes (PIT) and runs the table and property tests on
 # each. Not part of the build; takes about ten minutes per core on two processors.
 #
-# usage: scripts/dev/mutation.sh [OPTIONS] [quorum|replica]
+# usage: scripts/dev/mutation.sh [OPTIONS] [quorum|replica|transaction]
 #
 #   quorum        only io.tidemark.quorum.core
 #   replica       only io.tidemark.broker.replica
+#   transaction   only io.tidemark.broker.transaction
 #   --threads N   number of parallel runs (all processors)
 #   --class NAME  only this class and its nested classes; may be given more than once
 #   --survivors   prints each change that no test noticed, not only how many there are by class
@@ -18,7 +19,7 @@ source "$(dirname "$0")/../lib.sh"
 
 ENOUGH=80
 threads=$(nproc)
-cores=(quorum replica)
+cores=(quorum replica transaction)
 classes=()
 survivors=
 while [[ $# -gt 0 ]]; do
@@ -35,7 +36,7 @@ while [[ $# -gt 0 ]]; do
       shift
       ;;
     --survivors) survivors=1 ;;
-    quorum | replica) cores=("$1") ;;
+    quorum | replica | transaction) cores=("$1") ;;
     *) die "unknown argument $1 (--help explains)" ;;
   esac
   shift
@@ -91,9 +92,9 @@ for core in "${cores[@]}"; do
       mutate $module io.tidemark.quorum.core \
         'io.tidemark.quorum.core.DifferentialTest,io.tidemark.quorum.core.CoreIsPureTest,io.tidemark.quorum.core.FenceCostTest'
       ;;
-    replica)
+    replica | transaction)
       module=broker-node
-      mutate $module io.tidemark.broker.replica ''
+      mutate $module "io.tidemark.broker.$core" ''
       ;;
   esac
   report "$core" $module/target/mutation/mutations.csv || status=1

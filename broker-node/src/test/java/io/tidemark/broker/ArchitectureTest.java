@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks which package may use which, and that the replica is pure: no I/O, thread, clock, random number, logger or
- * vendor's type.
+ * Checks which package may use which, and that the replica and the rules of transactions are pure: no I/O, thread,
+ * clock, random number, logger or vendor's type.
  */
 @Tag("cluster")
 class ArchitectureTest {
@@ -31,7 +31,6 @@ class ArchitectureTest {
     private static final String QUORUM = ALL + "quorum.";
     private static final String DRILL = ALL + "drill";
     private static final String[] PURE = {
-        "io.tidemark.broker.replica",
         "io.tidemark.model",
         "io.tidemark.model.metadata",
         "java.lang",
@@ -57,13 +56,6 @@ class ArchitectureTest {
     private static final JavaClasses CONTROLLERS =
             new ClassFileImporter().withImportOption(NO_TESTS).importPackages("io.tidemark.quorum");
 
-    private static final ArchRule PURE_DEPENDENCIES = classes()
-            .that()
-            .resideInAPackage(BROKER + "replica")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(PURE);
-
     /** What runs partitions, for those above. */
     private static final List<String> PARTITIONS =
             List.of("loop", "partition", "controllers", "traffic", "replica", "log");
@@ -82,6 +74,18 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(door);
+    }
+
+    /** A core uses only itself and {@link #PURE}, so it uses no other package of the broker either. */
+    private static void isPure(String core) {
+        classes()
+                .that()
+                .resideInAPackage(BROKER + core)
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(with(List.of(PURE), BROKER + core))
+                .check(MAIN);
+        nothingImpureOfTheBasics(BROKER + core).check(MAIN);
     }
 
     private static ArchRule nothingImpureOfTheBasics(String from) {
@@ -145,9 +149,12 @@ class ArchitectureTest {
 
     @Test
     void replicaIsPure() {
-        assertThat(MAIN).isNotEmpty();
-        PURE_DEPENDENCIES.check(MAIN);
-        nothingImpureOfTheBasics(BROKER + "replica").check(MAIN);
+        isPure("replica");
+    }
+
+    @Test
+    void rulesOfTransactionsArePure() {
+        isPure("transaction");
     }
 
     @Test
