@@ -55,6 +55,8 @@ final class BrokerHealth {
     private static final long BEHIND_MS = 10_000;
     /** Shorter than the usual scrape timeout. */
     private static final long METRICS_PATIENCE_MS = 5_000;
+    /** The default of {@code transaction.max.timeout.ms}. */
+    private static final long TRANSACTION_TIMEOUT_MS = 900_000;
 
     private final BrokerConfig config;
     /** Null if there is no health port. */
@@ -132,7 +134,7 @@ final class BrokerHealth {
         connections = connectionsByListener;
         server.add(WhyPage.PATH, new WhyPage(config.nodeId(), image, partitions, departures, machine));
         server.add(NodeFacts.PATH, new NodePage(config.directory(), image, partitions));
-        server.add(new BrokerMetrics(partitions, fetches, METRICS_PATIENCE_MS));
+        server.add(new BrokerMetrics(partitions, fetches, METRICS_PATIENCE_MS, TRANSACTION_TIMEOUT_MS));
         server.add("/livez", new LoopsAlive(partitions));
         server.add("/problems", new ProblemsPage(config.nodeId(), image, partitions, keepsRole));
         server.add(

@@ -29,11 +29,15 @@ import java.util.stream.Collectors;
  */
 public final class BrokerMetrics implements MetricSource {
     private static final String SERVER = "kafka.server";
+    /** A transaction is late if it has had no write for this much longer than any timeout (T3.14), ms. */
+    private static final long LATE_MS = 300_000;
+
     private static final Map<Counted, MetricName> COUNTED = counted();
 
     private final Partitions partitions;
     private final FetchHandler fetches;
     private final long patienceMs;
+    private final long transactionTimeoutMs;
     private final FetchRates rates = new FetchRates();
     private final PartitionMetrics single = new PartitionMetrics();
     private final TopicMetrics topics = new TopicMetrics();
@@ -54,8 +58,12 @@ public final class BrokerMetrics implements MetricSource {
             List<FetchedFrom> fetched,
             ReaderFigures readers) {}
 
-    /** @param patienceMs how long a loop may take to answer, ms */
-    public BrokerMetrics(Partitions partitions, FetchHandler fetches, long patienceMs) {
+    /**
+     * @param patienceMs how long a loop may take to answer, ms
+     * @param transactionTimeoutMs the longest timeout that a transaction may have
+     */
+    public BrokerMetrics(Partitions partitions, FetchHandler fetches, long patienceMs, long transactionTimeoutMs) {
+        this.transactionTimeoutMs = transactionTimeoutMs;
         this.partitions = partitions;
         this.fetches = fetches;
         this.patienceMs = patienceMs;
@@ -152,7 +160,7 @@ public final class BrokerMetrics implements MetricSource {
                 fetches.figures(loop));
     }
 
-    private static void replicas(List<PartitionFigures> all, int neverOpened, MetricSink sink) {
+    private void replicas(List<PartitionFigures> all, int neverOpened, MetricSink sink) {
         long failed = neverOpened + count(all, PartitionFigures::failed);
         // Partitions fail one by one; the directory counts as offline as soon as one has.
         sink.gauge(MetricName.of("kafka.log", "LogManager", "OfflineLogDirectoryCount"), failed > 0 ? 1 : 0);
@@ -163,8 +171,10 @@ public final class BrokerMetrics implements MetricSource {
         sink.gauge(replicas("UnderMinIsrPartitionCount"), count(all, PartitionFigures::underMinIsr));
         sink.gauge(replicas("AtMinIsrPartitionCount"), count(all, PartitionFigures::atMinIsr));
         sink.gauge(replicas("ReassigningPartitions"), count(all, PartitionFigures::reassigning));
-        // There are no transactions.
-        sink.gauge(replicas("PartitionsWithLateTransactionsCount"), 0);
+        long lateBeforeMs = System.currentTimeMillis() - transactionTimeoutMs - LATE_MS;
+        sink.gauge(
+                replicas("PartitionsWithLateTransactionsCount"),
+                count(all, partition -> partition.leads() && partition.openWriteMs() < lateBeforeMs));
         sink.gauge(
                 replicas("ProducerIdCount"),
                 all.stream().mapToLong(PartitionFigures::producers).sum());

@@ -14,6 +14,8 @@ import io.tidemark.model.metadata.PartitionState;
  * @param failed true if the partition is out of service
  * @param lag of a follower: number of records between its log end offset and the leader's high watermark, as last
  *     received (R9.11)
+ * @param openWriteMs the time of the last batch of the oldest open transaction; Long.MAX_VALUE if none is open, and
+ *     while the partition is paused
  * @param waitingProduces number of produce requests that wait for their answer
  * @param why the leader's explanation (B11) if it has records above the high watermark or a pending change; else null
  */
@@ -31,6 +33,7 @@ record PartitionFigures(
         int segments,
         long lag,
         int producers,
+        long openWriteMs,
         int waitingProduces,
         int waitingDeletions,
         Explanation.Leadership why) {
@@ -54,6 +57,7 @@ record PartitionFigures(
                 host.log().segmentCount(),
                 host.replica().followerLag(),
                 host.log().producers().size(),
+                host.paused() ? Long.MAX_VALUE : host.log().producers().oldestOpenWriteMs(),
                 host.writes().waitingAppends(),
                 host.writes().waitingDeletions(),
                 busy(host.replica()) ? host.replica().explain(now).leadership() : null);

@@ -41,7 +41,7 @@ final class LogTail {
     }
 
     /**
-     * See {@link SegmentLog#stage}. Adds the batches to the index of the active segment and to the transactions at once.
+     * See {@link SegmentLog#stage}. Adds the batches to the active segment's index and to the transactions at once.
      */
     void stage(ByteBuffer batches, int epoch, Segment active, LogTransactions transactions, int memoryIndexBytes) {
         int at = batches.position();

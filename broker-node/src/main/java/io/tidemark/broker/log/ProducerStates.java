@@ -6,6 +6,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -161,6 +162,12 @@ public final class ProducerStates {
     public OptionalLong oldestOpenTransaction() {
         long oldest = unstable.oldestOpen();
         return oldest == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(oldest);
+    }
+
+    /** The timestamp of the last batch of the oldest open transaction, ms; Long.MAX_VALUE if none is open. */
+    public long oldestOpenWriteMs() {
+        Iterator<Long> open = unstable.openProducers().iterator();
+        return open.hasNext() ? get(open.next()).lastTimestamp() : Long.MAX_VALUE;
     }
 
     /** An independent copy; cheap, since the states themselves are shared and immutable. */

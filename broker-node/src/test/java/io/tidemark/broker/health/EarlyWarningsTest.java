@@ -106,9 +106,10 @@ class EarlyWarningsTest {
     }
 
     private static PartitionFigures figures(Explanation why) {
+        long noneOpen = Long.MAX_VALUE;
         LogName orders = new LogName("orders", 0);
         return new PartitionFigures(
-                orders, STATE, true, false, false, 0, 120, 100, 100, 0, 1, 0, 0, 0, 0, why.leadership());
+                orders, STATE, true, false, false, 0, 120, 100, 100, 0, 1, 0, 0, noneOpen, 0, 0, why.leadership());
     }
 
     @Test

@@ -230,7 +230,8 @@ class HealthOfLoopsTest {
         return new BrokerMetrics(
                 partitions,
                 new FetchHandler(() -> ClusterImage.EMPTY, partitions, "PLAINTEXT", 10, 1_000, false),
-                patienceMs);
+                patienceMs,
+                900_000);
     }
 
     private Map<String, Number> metrics() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.TestBroker;
+import io.tidemark.broker.health.BrokerMetrics;
 import io.tidemark.broker.log.Batches;
 import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.NoFetchers;
@@ -12,6 +13,7 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.scrub.Copy;
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
@@ -192,6 +195,30 @@ class ReadCommittedTest extends HandDrivenBroker {
         assertThat(response.topics().get(0).partitions().get(0).activeProducers())
                 .map(producer -> producer.coordinatorEpoch() + " " + producer.currentTxnStartOffset())
                 .containsExactly("5 2");
+    }
+
+    /** T3.14. The batches have timestamps of 1970. */
+    @Test
+    void metricsShowTheLagOfTheStableOffsetAndLateTransactions() {
+        String late = "PartitionsWithLateTransactionsCount";
+        replicate("data", "commit", "data", "data", "data");
+        assertThat(metrics(1)).contains("LastStableOffsetLag 3", late + " 0");
+        elect(1);
+        configure();
+        assertThat(metrics(1)).contains("LastStableOffsetLag 3", late + " 1");
+        assertThat(metrics(System.currentTimeMillis())).contains(late + " 0");
+    }
+
+    private List<String> metrics(long transactionTimeoutMs) {
+        List<String> values = new ArrayList<>();
+        BrokerMetrics source = new BrokerMetrics(partitions, fetch, 60_000, transactionTimeoutMs);
+        CompletableFuture<Void> collected = CompletableFuture.runAsync(
+                () -> source.collect(metric -> values.add(metric.name().name() + " " + metric.value())), otherThread);
+        while (!collected.isDone()) {
+            loop.runOnce(new MonoTime(nowMs));
+        }
+        collected.join();
+        return values;
     }
 
     /** Begins the next leader epoch; broker 2 leads in epoch 1. */
