@@ -56,6 +56,12 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-group-coordinator</artifactId>
     </dependency>
+    <!-- The format of the records in __transaction_state. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-transaction-coordinator</artifactId>
+      <version>${kafka.version}</version>
+    </dependency>
     <!-- The group coordinator's own dependencies, whose types its interfaces name. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>

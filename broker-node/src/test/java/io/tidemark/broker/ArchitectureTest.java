@@ -58,7 +58,7 @@ class ArchitectureTest {
 
     /** What runs partitions, for those above. */
     private static final List<String> PARTITIONS =
-            List.of("loop", "partition", "controllers", "traffic", "replica", "log");
+            List.of("loop", "partition", "controllers", "traffic", "replica", "log", "transaction");
 
     private static String[] with(List<String> packages, String... others) {
         return Stream.concat(packages.stream(), Stream.of(others)).toArray(String[]::new);
@@ -167,7 +167,7 @@ class ArchitectureTest {
         uses("controllers", "replica").check(MAIN);
         uses("compaction", "log").check(MAIN);
         uses("scrub", "compaction", "log").check(MAIN);
-        uses("partition", "scrub", "compaction", "work", "controllers", "traffic", "replica", "log")
+        uses("partition", "transaction", "scrub", "compaction", "work", "controllers", "traffic", "replica", "log")
                 .check(MAIN);
         uses("loop", with(PARTITIONS)).check(MAIN);
         uses("net", "loop", "log").check(MAIN);
@@ -176,9 +176,10 @@ class ArchitectureTest {
         uses("peer", with(PARTITIONS, "net", "scrub")).check(MAIN);
         // The only adapter to Kafka's group coordinator.
         uses("group", with(PARTITIONS)).check(MAIN);
-        uses("api", with(PARTITIONS, "net", "group")).check(MAIN);
+        uses("coordinator", with(PARTITIONS, "peer")).check(MAIN);
+        uses("api", with(PARTITIONS, "net", "group", "coordinator")).check(MAIN);
         // Reads the state of running parts, and changes nothing.
-        uses("health", with(PARTITIONS, "api", "compaction", "scrub")).check(MAIN);
+        uses("health", with(PARTITIONS, "api", "coordinator", "compaction", "scrub")).check(MAIN);
     }
 
     @Test
@@ -191,6 +192,7 @@ class ArchitectureTest {
         usesBelow(API, "records").check(MAIN);
         usesBelow(API, "admin").check(MAIN);
         usesBelow(API, "groups").check(MAIN);
+        usesBelow(API, "transactions").check(MAIN);
         usesNothingBelow(BROKER + "api").check(MAIN);
     }
 
@@ -228,7 +230,7 @@ class ArchitectureTest {
         onlyIn("org.rocksdb..", BROKER + "disk..").check(MAIN);
         onlyIn("io.netty..", BROKER + "net..", BROKER + "peer..").check(MAIN);
         onlyIn("org.apache.ratis..", BROKER + "quorum..").check(MAIN);
-        onlyIn("org.apache.kafka.coordinator..", BROKER + "group..", API + "groups..")
+        onlyIn("org.apache.kafka.coordinator..", BROKER + "group..", API + "groups..", BROKER + "coordinator..")
                 .check(MAIN);
         onlyIn("org.apache.kafka.image..", BROKER + "group..").check(MAIN);
     }

@@ -36,6 +36,7 @@ public record BrokerConfig(
         ReplicationConfig replication,
         LogConfig log,
         Map<String, String> groups,
+        TransactionConfig transactions,
         long controlledShutdownMaxWaitMs,
         HealthConfig health,
         KeyValues shown) {
@@ -81,6 +82,7 @@ public record BrokerConfig(
                 ReplicationConfig.read(reader),
                 LogConfig.read(reader),
                 GroupKeys.read(reader),
+                TransactionConfig.read(reader),
                 reader.number("controlled.shutdown.max.wait.ms"),
                 health(reader, listeners),
                 reader.shown(roles));

@@ -26,6 +26,7 @@ public final class ApiDispatcher implements CallHandler {
 
     private final Map<ApiKeys, ApiHandler> handlers;
     private final Supplier<ClusterImage> image;
+    private final ClusterFeatures features;
     private final String clusterId;
     private final int brokerId;
     /** The current responses, which are replaced when the metadata level changes. */
@@ -36,6 +37,7 @@ public final class ApiDispatcher implements CallHandler {
 
     private ApiDispatcher(Builder builder) {
         this.image = builder.image;
+        this.features = builder.features;
         this.clusterId = builder.clusterId;
         this.brokerId = builder.brokerId;
         this.handlers = new EnumMap<>(builder.handlers);
@@ -49,6 +51,7 @@ public final class ApiDispatcher implements CallHandler {
         private final Supplier<ClusterImage> image;
         private final String clusterId;
         private final int brokerId;
+        private ClusterFeatures features = ClusterFeatures.LATEST;
 
         /** @param image returns the image that this broker has applied, for the levels of features */
         public Builder(Supplier<ClusterImage> image, String clusterId, int brokerId) {
@@ -63,6 +66,16 @@ public final class ApiDispatcher implements CallHandler {
                 throw new IllegalStateException(key + " is registered twice");
             }
             return this;
+        }
+
+        /** Sets the features that ApiVersions shows. Must be called before {@link #features()}. */
+        public Builder features(ClusterFeatures shown) {
+            features = shown;
+            return this;
+        }
+
+        public ClusterFeatures features() {
+            return features;
         }
 
         public ApiDispatcher build() {
@@ -119,7 +132,7 @@ public final class ApiDispatcher implements CallHandler {
                 .setApiVersions(
                         ApiVersionsResponse.collectApis(ApiMessageType.ListenerType.BROKER, handlers.keySet(), false))
                 .setAlterFeatureLevel0(alterFeatureLevel0);
-        ClusterFeatures.tell(response, metadataLevel);
+        features.tell(response, metadataLevel);
         return response.build();
     }
 }

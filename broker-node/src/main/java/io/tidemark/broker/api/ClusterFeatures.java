@@ -10,25 +10,45 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 /**
  * Lists the features whose levels Kafka's tools show. Eligible leader replicas and the consumer group protocol have had
  * only one level so far. An administrator raises the metadata level after an upgrade ({@code UpdateFeatures}).
+ *
+ * @param transactionVersion the broker's {@code transaction.version} (T1.1)
  */
-public final class ClusterFeatures {
+public record ClusterFeatures(int transactionVersion) {
+    private static final String TRANSACTIONS = "transaction.version";
+    private static final short LATEST_TRANSACTION_VERSION = 2;
+    static final ClusterFeatures LATEST = new ClusterFeatures(LATEST_TRANSACTION_VERSION);
+
     /** Features with a single level, which cannot be changed. */
-    public static final Map<String, Short> FIXED =
+    private static final Map<String, Short> FIXED =
             Map.of("eligible.leader.replicas.version", (short) 1, "group.version", (short) 1);
 
-    private ClusterFeatures() {}
+    /** Returns the reason why a request cannot set a feature other than the metadata level; null if it has the level. */
+    public String problemWith(String feature, short level) {
+        if (feature.equals(TRANSACTIONS)) {
+            return level == transactionVersion
+                    ? null
+                    : "feature " + feature + " is set by the key of that name in the configuration of each broker";
+        }
+        Short only = FIXED.get(feature);
+        if (only == null) {
+            return "unknown feature " + feature;
+        }
+        return only == level ? null : "feature " + feature + " supports only level " + only;
+    }
 
     /**
      * Adds the features to a response.
      *
      * @param metadataLevel finalized level of the cluster; 0 before this broker has metadata
      */
-    static void tell(ApiVersionsResponse.Builder response, int metadataLevel) {
+    void tell(ApiVersionsResponse.Builder response, int metadataLevel) {
         Map<String, SupportedVersionRange> ranges = new HashMap<>();
         FIXED.forEach((feature, level) -> ranges.put(feature, new SupportedVersionRange(level, level)));
         ranges.put(MetadataLevel.FEATURE, new SupportedVersionRange((short) MetadataLevel.OLDEST, (short)
                 MetadataLevel.LATEST));
+        ranges.put(TRANSACTIONS, new SupportedVersionRange((short) 0, LATEST_TRANSACTION_VERSION));
         Map<String, Short> finalized = new HashMap<>(FIXED);
+        finalized.put(TRANSACTIONS, (short) transactionVersion);
         if (metadataLevel > 0) {
             finalized.put(MetadataLevel.FEATURE, (short) metadataLevel);
         }

@@ -4,6 +4,8 @@ import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.controllers.AlterPartitionSender;
 import io.tidemark.broker.controllers.OutOfServiceReports;
+import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.Transactions;
 import io.tidemark.broker.disk.NativeLibraries;
 import io.tidemark.broker.group.GroupSettings;
 import io.tidemark.broker.group.Groups;
@@ -23,6 +25,7 @@ import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.partition.PartitionPorts;
 import io.tidemark.broker.quorum.EntryAt;
 import io.tidemark.broker.quorum.MetadataListener;
+import io.tidemark.broker.quorum.MetadataListener.IndexedEntry;
 import io.tidemark.broker.quorum.QuorumLink;
 import io.tidemark.broker.replica.LeaderLease;
 import io.tidemark.broker.replica.ReplicaSettings;
@@ -79,6 +82,7 @@ public final class Broker {
     private final CleanerThread cleaner;
     private final MetadataPublisher publisher;
     private final Groups groups;
+    private final Transactions transactions;
     private final ConnectionLimits limits;
     private final Heartbeats heartbeats;
     private final OutOfServiceReports failures;
@@ -141,6 +145,9 @@ public final class Broker {
         this.cleaner = new CleanerThread(config, threads, partitions, room, publisher::image, fatal);
         this.groups = new Groups(
                 config.nodeId(), new GroupSettings(config.groups()), topicDefaults, publisher::image, partitions, link);
+        TransactionContext context =
+                TransactionWiring.context(config, () -> brokerEpoch, publisher::image, partitions, link, groups, server);
+        this.transactions = new Transactions(context);
         this.limits = new ConnectionLimits(
                 config.nodeId(), connections, publisher::image, threads.blocking(), server::limits);
         this.heartbeats = new Heartbeats(
@@ -158,7 +165,7 @@ public final class Broker {
                 publisher::image,
                 BrokerSettings.fetchers(config, () -> brokerEpoch),
                 BrokerSettings.peers(config));
-        this.endpoints = bind();
+        this.endpoints = bind(context);
     }
 
     private PartitionPorts ports() {
@@ -190,7 +197,7 @@ public final class Broker {
         server.room(Descriptors.roomForConnections(server.connectionCount()));
     }
 
-    private List<Endpoint> bind() throws IOException {
+    private List<Endpoint> bind(TransactionContext context) throws IOException {
         keepRoom();
         FetchHandler fetches = ServedApis.fetches(config, publisher, partitions);
         health.serves(
@@ -204,7 +211,7 @@ public final class Broker {
                 new DiskPressure(room, partitions),
                 new CleanerMetrics(partitions, node.path(), cleaner::msSinceLook, cleaner.scrubber()::bytesRead));
         ApiDispatcher apis = ServedApis.all(
-                config, node, () -> brokerEpoch, publisher, link, groups, partitions, fetches, threads.blocking());
+                config, node, publisher, link, groups, context, transactions, partitions, fetches, threads.blocking());
         return BoundListeners.bind(server, config.listeners(), apis);
     }
 
@@ -374,6 +381,7 @@ public final class Broker {
             }
             publisher.publish(after, whole ? unknownTopics : Removal.DELETE);
             groups.published(after);
+            transactions.published(after);
             limits.published(after);
             caughtUp.countDown();
             BrokerState self = after.broker(config.nodeId());

@@ -1,10 +1,14 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.ApiDispatcher;
+import io.tidemark.broker.api.ClusterFeatures;
 import io.tidemark.broker.api.admin.AdminApis;
 import io.tidemark.broker.api.groups.GroupApis;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.api.records.RecordApis;
+import io.tidemark.broker.api.transactions.TransactionApis;
+import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.Transactions;
 import io.tidemark.broker.group.Groups;
 import io.tidemark.broker.loop.MetadataPublisher;
 import io.tidemark.broker.loop.Partitions;
@@ -13,7 +17,6 @@ import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ReplicaSelector;
 import io.tidemark.node.NodeDirectory;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 
 /** Assembles the handlers for the requests to a broker. Each subpackage of {@code broker.api} registers its own. */
 final class ServedApis {
@@ -29,24 +32,23 @@ final class ServedApis {
                 config.replicaSelector() == ReplicaSelector.RACK_AWARE);
     }
 
-    /**
-     * @param brokerEpoch returns -1 before the registration
-     * @param blocking runs handlers that read directories
-     */
+    /** @param blocking runs handlers that read directories */
     static ApiDispatcher all(
             BrokerConfig config,
             NodeDirectory node,
-            LongSupplier brokerEpoch,
             MetadataPublisher publisher,
             QuorumLink link,
             Groups groups,
+            TransactionContext context,
+            Transactions transactions,
             Partitions partitions,
             FetchHandler fetches,
             Executor blocking) {
-        ApiDispatcher.Builder apis = new ApiDispatcher.Builder(publisher::image, node.clusterId(), config.nodeId());
+        ApiDispatcher.Builder apis = new ApiDispatcher.Builder(publisher::image, node.clusterId(), config.nodeId())
+                .features(new ClusterFeatures(config.transactions().version()));
         RecordApis.register(apis, publisher::image, partitions, fetches);
-        RecordApis.registerProducerIds(apis, link, config.nodeId(), brokerEpoch);
-        GroupApis.register(apis, publisher::image, config.nodeId(), groups);
+        TransactionApis.handlers(context, transactions, groups::partitionOf).forEach(apis::register);
+        GroupApis.register(apis, publisher::image, config.nodeId(), groups, transactions::partitionOf);
         AdminApis.registerLogDirs(apis, partitions, node.path(), blocking);
         AdminApis.register(
                 apis,

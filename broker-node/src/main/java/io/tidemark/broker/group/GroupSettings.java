@@ -3,12 +3,14 @@ package io.tidemark.broker.group;
 import io.tidemark.config.GroupKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.NodeRole;
+import io.tidemark.model.metadata.QuorumCommand;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
@@ -51,6 +53,22 @@ public final class GroupSettings {
     /** True if groups may use the consumer protocol. */
     boolean consumerProtocol() {
         return consumerProtocol;
+    }
+
+    /** The topic {@code __consumer_offsets}, as it is created. */
+    QuorumCommand.NewTopic offsetsTopic() {
+        return new QuorumCommand.NewTopic(
+                OffsetsPartitions.TOPIC,
+                coordinator.offsetsTopicPartitions(),
+                coordinator.offsetsTopicReplicationFactor(),
+                List.of(),
+                Map.of(
+                        TopicConfig.CLEANUP_POLICY_CONFIG,
+                        TopicConfig.CLEANUP_POLICY_COMPACT,
+                        TopicConfig.COMPRESSION_TYPE_CONFIG,
+                        "producer",
+                        TopicConfig.SEGMENT_BYTES_CONFIG,
+                        String.valueOf(coordinator.offsetsTopicSegmentBytes())));
     }
 
     GroupCoordinatorConfig coordinator() {

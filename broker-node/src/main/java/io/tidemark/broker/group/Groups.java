@@ -1,10 +1,13 @@
 package io.tidemark.broker.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.tidemark.broker.controllers.InternalTopic;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.transaction.Marker;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.Threads;
@@ -15,8 +18,11 @@ import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -45,7 +51,7 @@ public final class Groups implements AutoCloseable {
     private final TopicSettings topicDefaults;
     private final Supplier<ClusterImage> image;
     private final OffsetsPartitions partitions;
-    private final OffsetsTopic offsetsTopic;
+    private final InternalTopic offsetsTopic;
     private final ExecutorService metadataThread;
 
     /** The newest image that the coordinator has not received yet. {@link #metadataThread} takes it. */
@@ -77,7 +83,7 @@ public final class Groups implements AutoCloseable {
         this.topicDefaults = topicDefaults;
         this.image = image;
         this.partitions = new OffsetsPartitions(image, partitions);
-        this.offsetsTopic = new OffsetsTopic(quorum, settings.coordinator(), brokerId);
+        this.offsetsTopic = new InternalTopic(quorum, brokerId, settings.offsetsTopic(), "offsets.topic.replication.factor", "groups");
         this.metadataThread =
                 Executors.newSingleThreadExecutor(Threads.daemon("broker-" + brokerId + "-group-metadata"));
     }
@@ -117,6 +123,27 @@ public final class Groups implements AutoCloseable {
         }
         return Optional.of(topic.partition(
                 Utils.abs(groupId.hashCode()) % topic.partitions().size()));
+    }
+
+    /**
+     * T5.2: ends the offset commits of a transaction in one partition, and writes its marker. {@code then} receives NONE
+     * when the offsets are visible and the marker is replicated, otherwise an error on which the sender retries.
+     */
+    public void endTransaction(int partition, Marker marker, Consumer<ErrorCode> then) {
+        GroupCoordinator running = coordinator;
+        if (running == null) {
+            then.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            return;
+        }
+        running.completeTransaction(
+                        new TopicPartition(OffsetsPartitions.TOPIC, partition),
+                        marker.producer().id(),
+                        marker.producer().epoch(),
+                        marker.coordinatorEpoch(),
+                        TransactionResult.forId(marker.commit()),
+                        marker.version())
+                .whenComplete((done, failure) ->
+                        then.accept(failure == null ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
 
     // ---- the thread that publishes the metadata ----

@@ -17,9 +17,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -200,7 +203,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
             bytes += buffer.flip().remaining();
             int at = 0;
             while (at < buffer.limit()) {
-                int size = wholeBatchAt(buffer, at);
+                int size = BatchHeader.sizeIfWhole(buffer, at, next);
                 if (size < 0) {
                     long offset = next;
                     partitions.onLoop(tp.partition(), host -> host.damage().met(offset), () -> {});
@@ -220,25 +223,19 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
             return true;
         }
 
-        /** Returns the size of the batch; -1 unless it is whole and has the next offset. */
-        private int wholeBatchAt(ByteBuffer buffer, int at) {
-            if (buffer.limit() - at < BatchHeader.SIZE) {
-                return -1;
-            }
-            BatchHeader header = BatchHeader.read(buffer, at);
-            boolean whole = header.isPlausible()
-                    && header.baseOffset() <= next
-                    && next < header.nextOffset()
-                    && header.sizeInBytes() <= buffer.limit() - at
-                    && BatchHeader.checksumMatches(buffer, at, header.sizeInBytes());
-            return whole ? header.sizeInBytes() : -1;
+        /** T5.4. */
+        private void replayMarker(MutableRecordBatch batch, Record marker) {
+            boolean commit = ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT;
+            coordinator.replayEndTransactionMarker(
+                    batch.producerId(), batch.producerEpoch(), TransactionResult.forId(commit));
         }
 
         private void replay(MutableRecordBatch batch) {
             if (batch.isControlBatch()) {
-                throw new IllegalStateException(tp + " has a transaction marker at " + batch.baseOffset()
-                        + ", and transactions are not supported yet");
+                batch.forEach(record -> replayMarker(batch, record));
+                return;
             }
+            long producerId = batch.isTransactional() ? batch.producerId() : RecordBatch.NO_PRODUCER_ID;
             for (Record record : batch) {
                 if (record.offset() < next) {
                     // Compaction has gathered it, since the last read, with records that are still to be replayed.
@@ -247,7 +244,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
                 records++;
                 try {
                     CoordinatorRecord replayed = offsets.asOfNow(serde.deserialize(record.key(), record.value()));
-                    coordinator.replay(record.offset(), batch.producerId(), batch.producerEpoch(), replayed);
+                    coordinator.replay(record.offset(), producerId, batch.producerEpoch(), replayed);
                 } catch (Deserializer.UnknownRecordTypeException e) {
                     LOG.warn("{}: skipping a record of the unknown type {}", tp, e.unknownType());
                 }

@@ -1,21 +1,30 @@
 package io.tidemark.broker.group;
 
+import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.partition.MarkListener;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.TransactionalWrite;
+import io.tidemark.broker.transaction.Marker;
+import io.tidemark.broker.transaction.Producer;
+import io.tidemark.config.Listener;
+import io.tidemark.model.metadata.ErrorCode;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -27,6 +36,12 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * partition loop.
  */
 final class OffsetsWriter implements PartitionWriter {
+    /** From this version of TxnOffsetCommit on, clients know TRANSACTION_ABORTABLE. */
+    private static final int ABORTABLE_VERSION = 4;
+
+    /** From this version on, they leave it to the coordinator to add its partition to their transaction (T5.1). */
+    private static final int NEW_CLIENT_VERSION = 5;
+
     private final int brokerId;
     private final OffsetsPartitions partitions;
     private final TopicSettings defaults;
@@ -101,7 +116,7 @@ final class OffsetsWriter implements PartitionWriter {
         int epoch = partitions.appendEpoch(tp.partition());
         partitions.onLoop(
                 tp.partition(),
-                host -> host.coordinator().append(batch, epoch),
+                appender(batch, records, transactionVersion, epoch),
                 () -> batch.end()
                         .completeExceptionally(new NotLeaderOrFollowerException(tp + " is not on this broker")));
         try {
@@ -125,10 +140,46 @@ final class OffsetsWriter implements PartitionWriter {
         }
     }
 
+    private static Consumer<PartitionHost> appender(
+            CoordinatorBatch batch, MemoryRecords records, short transactionVersion, int epoch) {
+        BatchHeader header = batch.header();
+        if (header.isControl()) {
+            EndTransactionMarker content =
+                    EndTransactionMarker.deserialize(records.records().iterator().next());
+            Marker marker = new Marker(
+                    new Producer(header.producerId(), header.producerEpoch()),
+                    content.controlType() == ControlRecordType.COMMIT,
+                    content.coordinatorEpoch(),
+                    transactionVersion >= Marker.NEW_CLIENT_VERSION,
+                    Marker.NO_DECISION);
+            return host -> host.transactions().appendOffsetsMarker(batch, marker, epoch);
+        }
+        return header.isTransactional()
+                ? host -> host.transactions().appendOffsets(batch, epoch)
+                : host -> host.coordinator().append(batch, epoch);
+    }
+
+    /** T5.1. The guard means nothing here: the partition itself notices a marker between this and the append. */
     @Override
     public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
             TopicPartition tp, String transactionalId, long producerId, short producerEpoch, int apiVersion) {
-        return CompletableFuture.failedFuture(new InvalidTxnStateException("transactions are not supported yet"));
+        CompletableFuture<VerificationGuard> registered = new CompletableFuture<>();
+        Consumer<ErrorCode> then = error -> {
+            if (error == ErrorCode.NONE) {
+                registered.complete(VerificationGuard.SENTINEL);
+            } else {
+                boolean known = error != ErrorCode.TRANSACTION_ABORTABLE || apiVersion >= ABORTABLE_VERSION;
+                registered.completeExceptionally(
+                        CoordinatorBatch.exception(known ? error : ErrorCode.INVALID_TXN_STATE, null));
+            }
+        };
+        TransactionalWrite write =
+                new TransactionalWrite(transactionalId, apiVersion >= NEW_CLIENT_VERSION, Long.MAX_VALUE);
+        partitions.onLoop(
+                tp.partition(),
+                host -> host.transactions().register(new Producer(producerId, producerEpoch), write, then),
+                () -> then.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+        return registered;
     }
 
     @Override

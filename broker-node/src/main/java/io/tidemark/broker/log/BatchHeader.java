@@ -35,7 +35,8 @@ public record BatchHeader(
      */
     static final int CHECKED_FROM = 21;
 
-    private static final int TRANSACTIONAL = 0x10;
+    /** The attribute of a batch that belongs to a transaction. */
+    public static final int TRANSACTIONAL = 0x10;
     private static final int CONTROL = 0x20;
 
     /** Reads the header at the absolute index {@code at}; the buffer must have 61 bytes there. Validates nothing. */
@@ -91,6 +92,20 @@ public record BatchHeader(
     /** True if the checksum of the complete batch at {@code at} is right. */
     public static boolean checksumMatches(ByteBuffer buffer, int at, int sizeInBytes) {
         return checksum(buffer, at, sizeInBytes) == buffer.getInt(at + 17);
+    }
+
+    /** Returns the size of the batch at {@code at}; -1 unless it is whole, undamaged and contains {@code offset}. */
+    public static int sizeIfWhole(ByteBuffer buffer, int at, long offset) {
+        if (buffer.limit() - at < SIZE) {
+            return -1;
+        }
+        BatchHeader header = read(buffer, at);
+        boolean whole = header.isPlausible()
+                && header.baseOffset() <= offset
+                && offset < header.nextOffset()
+                && header.sizeInBytes() <= buffer.limit() - at
+                && checksumMatches(buffer, at, header.sizeInBytes());
+        return whole ? header.sizeInBytes() : -1;
     }
 
     private static int checksum(ByteBuffer buffer, int at, int sizeInBytes) {

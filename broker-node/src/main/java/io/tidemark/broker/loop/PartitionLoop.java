@@ -8,6 +8,7 @@ import io.tidemark.broker.partition.Fetchers;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.TransactionLinks;
 import io.tidemark.broker.partition.Turn;
 import io.tidemark.broker.replica.ReplicaSettings;
 import io.tidemark.broker.traffic.FetchedFrom;
@@ -121,6 +122,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final PartitionLines lines = new PartitionLines();
     private Partitions partitions;
     private LoopFetchers fetchers;
+    private volatile TransactionLinks transactions;
     private volatile Waker waker = new ByHand();
     private volatile Thread thread;
     private long nextToken;
@@ -142,6 +144,16 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     public void wire(Partitions all, LoopFetchers fetcherSide) {
         this.partitions = all;
         this.fetchers = fetcherSide;
+    }
+
+    /** Must be called before a partition with transactions receives metadata. May be called on any thread. */
+    public void transactions(TransactionLinks links) {
+        this.transactions = links;
+    }
+
+    @Override
+    public TransactionLinks transactions() {
+        return transactions;
     }
 
     public void waker(Waker host) {

@@ -24,7 +24,7 @@ public interface Call extends Frame {
 
     InetAddress clientAddress();
 
-    /** Unique among the connections of this process. */
+    /** Unique among the connections of this process, and higher for a connection that was accepted later. */
     long connectionId();
 
     /** Index of the event loop that serves the connection, 0 .. loops - 1. */

@@ -3,6 +3,8 @@ package io.tidemark.broker.net;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -19,6 +21,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.node.Complaints;
@@ -58,6 +61,8 @@ public final class NetServer implements AutoCloseable {
     private final List<LoopHost> loops = new ArrayList<>();
     private final Complaints complaints = new Complaints();
     private final FrameBudget budget;
+
+    private static final AttributeKey<Long> NUMBER = AttributeKey.valueOf("connection number");
 
     private final AtomicLong connectionIds = new AtomicLong();
     private final List<Channel> listening = new ArrayList<>();
@@ -182,7 +187,12 @@ public final class NetServer implements AutoCloseable {
                 .option(ChannelOption.SO_BACKLOG, 512)
                 // Accept one connection at a time, so that a listener can stop accepting at once.
                 .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1))
-                .handler(admission.door(listener.name()))
+                .handler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.pipeline().addLast(admission.door(listener.name()), new Numbering());
+                    }
+                })
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childHandler(new ChannelInitializer<Channel>() {
@@ -204,10 +214,24 @@ public final class NetServer implements AutoCloseable {
     private void accept(Channel channel, ListenerSettings listener, CallHandler handler) {
         LoopHost host = hosts.get(channel.eventLoop());
         Connection connection = new Connection(
-                host, settings, handler, complaints, listener.name(), connectionIds.incrementAndGet(), budget);
+                host, settings, handler, complaints, listener.name(), channel.attr(NUMBER).get(), budget);
         connection.install(channel, listener.security());
         connections.put(channel, connection);
         channel.closeFuture().addListener(closed -> connections.remove(channel));
+    }
+
+    /** Numbers connections as they are accepted. Their event loops may take them up in another order. */
+    private final class Numbering extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object accepted) {
+            ((Channel) accepted).attr(NUMBER).set(connectionIds.incrementAndGet());
+            context.fireChannelRead(accepted);
+        }
+    }
+
+    /** The {@link Call#connectionId} of the connection that was accepted last. */
+    public long newestConnection() {
+        return connectionIds.get();
     }
 
     /** Client connections that are open now. */

@@ -10,10 +10,10 @@ import java.nio.ByteBuffer;
 
 /**
  * One batch of a client on its way into the log. It is validated first, then the replica decides whether it is
- * appended. The client gets exactly one answer.
+ * appended. The client gets exactly one answer. Subclasses have other rules for transactions and coordinators.
  */
-final class Append extends Work {
-    private static final int ANY_EPOCH = -1;
+class Append extends Work {
+    static final int ANY_EPOCH = -1;
     private static final String NO_ROOM =
             "the disk of this broker has less than its reserve free (log.dir.reserve.bytes)";
 
@@ -27,6 +27,9 @@ final class Append extends Work {
     private ByteBuffer bytes;
     /** True once the log refers to the bytes. */
     private boolean staged;
+
+    /** True after the first run. A transactional batch runs again when it has waited for its coordinator. */
+    private boolean counted;
 
     /** R5.3, R5.20-R5.32: a batch of a producer. */
     Append(OpenPartition partition, ClientWrites writes, ClientBatch batch, short acks, long deadlineMs) {
@@ -53,8 +56,9 @@ final class Append extends Work {
     }
 
     @Override
-    public ReplicaEvent run() {
-        partition.countForTopic(Counted.PRODUCE_REQUESTS, 1);
+    public final ReplicaEvent run() {
+        partition.countForTopic(Counted.PRODUCE_REQUESTS, counted ? 0 : 1);
+        counted = true;
         ErrorCode refusal = refusal();
         if (refusal != ErrorCode.NONE) {
             answer(refusal, -1, -1, null);
@@ -62,10 +66,14 @@ final class Append extends Work {
         }
         BatchHeader header = batch.header();
         ProducerVerdict verdict = verdict(header);
+        if (verdict == null) {
+            return null;
+        }
         if (verdict instanceof ProducerVerdict.Accept) {
             if (leaderEpoch == ANY_EPOCH
+                    && !header.isControl()
                     && partition.loop().ports().logs().room().low()) {
-                // G2.7. The batches of coordinators are small, and consumers need them.
+                // G2.7. Markers and the batches of coordinators are small, and consumers need them.
                 answer(ErrorCode.KAFKA_STORAGE_ERROR, -1, -1, NO_ROOM);
                 return null;
             }
@@ -88,7 +96,8 @@ final class Append extends Work {
                 writes.waits(this), acks, deadlineMs, header.lastOffsetDelta() + 1, verdict);
     }
 
-    private ErrorCode refusal() {
+    /** Returns the reason why this broker takes no such batch now, or NONE. */
+    ErrorCode refusal() {
         if (leaderEpoch == ANY_EPOCH) {
             return partition.replica().leads() ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
         } else if (!partition.leadsIn(leaderEpoch)) {
@@ -97,9 +106,19 @@ final class Append extends Work {
         return partition.replica().state().underMinIsr() ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.NONE;
     }
 
-    private ProducerVerdict verdict(BatchHeader header) {
+    /** Called at the leader. Returns null if the batch has been answered, or waits and runs again later. */
+    ProducerVerdict verdict(BatchHeader header) {
         return header.hasProducerId() ? partition.log().producers().check(header) : ProducerVerdict.FRESH;
     }
+
+    /** Answers with an error. Returns null, for {@link #verdict}. */
+    final ProducerVerdict refused(ErrorCode error) {
+        answer(error, -1, -1, null);
+        return null;
+    }
+
+    /** Called when the log has staged the batch. */
+    void appended() {}
 
     @Override
     public void refuse() {
@@ -120,6 +139,7 @@ final class Append extends Work {
      */
     Runnable staged() {
         staged = true;
+        appended();
         return batch::release;
     }
 

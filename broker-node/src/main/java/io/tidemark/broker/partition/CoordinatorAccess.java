@@ -2,12 +2,14 @@ package io.tidemark.broker.partition;
 
 import io.tidemark.broker.replica.ReadVerdict;
 import io.tidemark.broker.replica.Replica;
+import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.model.metadata.ErrorCode;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gives a group coordinator access to the partition that stores its state. It can append, read beyond the high
+ * Gives a coordinator access to the partition that stores its state. It can append, read beyond the high
  * watermark and follow the high watermark, but only in the leader epoch in which it was loaded. Called on the partition
  * loop only.
  */
@@ -33,6 +35,23 @@ public final class CoordinatorAccess {
      */
     public void append(ClientBatch batch, int leaderEpoch) {
         partition.work().add(new Append(partition, writes, batch, ACKS_WRITTEN, Long.MAX_VALUE, leaderEpoch));
+    }
+
+    /**
+     * T0.1: appends a batch whose records the coordinator has applied already. Only the end of the leader epoch prevents
+     * that, and the coordinator's {@link MarkListener} is retired then.
+     *
+     * @param baseOffset the end of the log; the partition fails if it is not
+     */
+    public void appendDecided(ByteBuffer batch, long baseOffset, int leaderEpoch) {
+        OwnBatch own = new OwnBatch(batch, baseOffset, error -> {});
+        short acks = ReplicaEvent.ProduceRequested.ACKS_NOBODY;
+        partition.work().add(new Append(partition, writes, own, acks, Long.MAX_VALUE, leaderEpoch) {
+            @Override
+            ErrorCode refusal() {
+                return partition.leadsIn(leaderEpoch) ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+            }
+        });
     }
 
     /**

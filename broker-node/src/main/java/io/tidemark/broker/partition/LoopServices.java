@@ -44,6 +44,8 @@ public interface LoopServices {
 
     Fetchers fetchers();
 
+    TransactionLinks transactions();
+
     /** Notifies readers, each on its own loop, that the partition may have something new for them. */
     void notifyWatchers(long[] tokens, PartitionId id, boolean data);
 

@@ -33,6 +33,7 @@ final class PartitionEnd {
     private final WorkOrder work;
     private final LogWriter writer;
     private final ClientWrites writes;
+    private final TransactionWrites transactions;
     private final CoordinatorAccess coordinator;
     private final FollowingPartition following;
     private String outOfService;
@@ -44,6 +45,7 @@ final class PartitionEnd {
             OpenPartition partition,
             LogWriter writer,
             ClientWrites writes,
+            TransactionWrites transactions,
             CoordinatorAccess coordinator,
             FollowingPartition following) {
         this.partition = partition;
@@ -52,6 +54,7 @@ final class PartitionEnd {
         this.work = partition.work();
         this.writer = writer;
         this.writes = writes;
+        this.transactions = transactions;
         this.coordinator = coordinator;
         this.following = following;
     }
@@ -81,6 +84,7 @@ final class PartitionEnd {
             report(problem);
         }
         writes.refuseAll();
+        transactions.refuseAll();
         writer.releaseWritten();
         loop.fetchers().stop(following);
         coordinator.retireMarkListeners();
@@ -185,6 +189,7 @@ final class PartitionEnd {
         @Override
         public ReplicaEvent run() {
             stage = Stage.GONE;
+            transactions.refuseAll();
             return new ReplicaEvent.Removed();
         }
     }

@@ -52,6 +52,7 @@ public final class PartitionHost {
     private final WorkOrder work;
     private final LogWriter writer;
     private final ClientWrites writes;
+    private final TransactionWrites transactions;
     private final PartitionReads reads;
     private final CoordinatorAccess coordinator;
     private final FollowingPartition following;
@@ -72,13 +73,14 @@ public final class PartitionHost {
         this.writer = new LogWriter(partition);
         this.damage = new DamageWatch(partition);
         this.writes = new ClientWrites(partition);
+        this.transactions = new TransactionWrites(partition, writes);
         this.reads = new PartitionReads(partition, damage);
         this.coordinator = new CoordinatorAccess(partition, writes, damage);
         this.following = new FollowingPartition(partition, writer);
         this.upkeep = new LogUpkeep(partition, damage);
         this.compaction = new LogCompaction(partition, writer, damage);
         this.scrub = new LogScrub(partition, writer, damage);
-        this.end = new PartitionEnd(partition, writer, writes, coordinator, following);
+        this.end = new PartitionEnd(partition, writer, writes, transactions, coordinator, following);
         this.turn = new Turn(partition, writer, writes, coordinator, following, damage, end);
     }
 
@@ -197,12 +199,17 @@ public final class PartitionHost {
         return writes;
     }
 
+    /** Transactional batches and markers. */
+    public TransactionWrites transactions() {
+        return transactions;
+    }
+
     /** Fetches of consumers and followers, and queries about offsets. */
     public PartitionReads reads() {
         return reads;
     }
 
-    /** Access for a group coordinator that keeps its state in this partition. */
+    /** Access for a coordinator that keeps its state in this partition. */
     public CoordinatorAccess coordinator() {
         return coordinator;
     }
@@ -253,6 +260,7 @@ public final class PartitionHost {
                 return !replica().beginsEpoch(changed.state()) || writer.allCounts(this) ? changed : null;
             }
         });
+        work.run(transactions::review);
         if (first) {
             // Recovery may have found damaged records.
             work.run(damage::tell);

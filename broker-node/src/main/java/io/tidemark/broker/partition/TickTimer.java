@@ -9,36 +9,26 @@ import io.tidemark.model.MonoTime;
  */
 final class TickTimer {
     private final OpenPartition partition;
-    private LoopServices.Timer timer;
-    private long atMs = Long.MAX_VALUE;
-    /**
-     * The earliest time at which the timer could fire: later than {@code atMs} if that had already passed when it was
-     * set.
-     */
+    private final EarliestTimer timer;
+
+    /** The earliest time at which the timer could fire: later than its deadline if that had passed when it was set. */
     private long dueMs;
 
     TickTimer(OpenPartition partition) {
         this.partition = partition;
+        this.timer = new EarliestTimer(partition.loop(), this::due);
     }
 
     /** Must be called after everything that may have moved the deadline of the replica. */
     void schedule() {
         MonoTime now = partition.loop().now();
         long next = partition.replica().nextDeadlineMs(now);
-        if (next >= atMs || next == Long.MAX_VALUE) {
-            return;
+        if (timer.noLaterThan(next)) {
+            dueMs = Math.max(next, now.ms());
         }
-        if (timer != null) {
-            timer.cancel();
-        }
-        atMs = next;
-        dueMs = Math.max(next, now.ms());
-        timer = partition.loop().at(next, this::due);
     }
 
     private void due() {
-        timer = null;
-        atMs = Long.MAX_VALUE;
         partition.work().tell(new ReplicaEvent.Tick(partition.loop().now().ms() - dueMs));
     }
 }

@@ -31,7 +31,7 @@ final class LeaderAppends {
                     "ISR " + leader.isr().isr() + " is below the min ISR of "
                             + leader.partition().minIsr(),
                     effects);
-        } else if (!all && !lease.serves(nowMs)) {
+        } else if (!all && request.acks() != ReplicaEvent.ProduceRequested.ACKS_NOBODY && !lease.serves(nowMs)) {
             refuse(request.token(), ErrorCode.NOT_LEADER_OR_FOLLOWER, ClientLease.RAN_OUT, effects);
         } else if (request.verdict() instanceof ProducerVerdict.Refused refused) {
             // Another broker may lead by now, and have the batches that are missing here.

@@ -25,12 +25,15 @@ public sealed interface ReplicaEvent {
      * A client produces batches that have been validated.
      *
      * @param token identifies the waiting request
-     * @param acks -1, 0 or 1
+     * @param acks -1, 0, 1 or {@link #ACKS_NOBODY}
      * @param offsets number of offsets that the batches take, at least 1
      * @param verdict of the producer state
      */
     record ProduceRequested(long token, short acks, long deadlineMs, int offsets, ProducerVerdict verdict)
-            implements ReplicaEvent {}
+            implements ReplicaEvent {
+        /** No client relies on the answer, so the leader appends the batch even without its lease (T0.1). */
+        public static final short ACKS_NOBODY = 2;
+    }
 
     /** The records below {@code end} count: they are written (B22), and synced if the topic asks for that (B16). */
     record Written(long end) implements ReplicaEvent {}

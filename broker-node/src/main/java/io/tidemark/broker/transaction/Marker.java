@@ -10,6 +10,9 @@ package io.tidemark.broker.transaction;
 public record Marker(Producer producer, boolean commit, int coordinatorEpoch, boolean newClient, long decisionOffset) {
     public static final long NO_DECISION = -1;
 
+    /** The protocol's {@code TransactionVersion} of new clients. */
+    public static final byte NEW_CLIENT_VERSION = 2;
+
     public boolean fromCoordinator() {
         return decisionOffset != NO_DECISION;
     }
@@ -26,6 +29,6 @@ public record Marker(Producer producer, boolean commit, int coordinatorEpoch, bo
 
     /** The protocol's {@code TransactionVersion}. */
     public byte version() {
-        return (byte) (newClient ? 2 : 0);
+        return newClient ? NEW_CLIENT_VERSION : 0;
     }
 }

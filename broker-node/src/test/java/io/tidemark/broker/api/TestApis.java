@@ -1,14 +1,18 @@
 package io.tidemark.broker.api;
 
 import io.tidemark.broker.api.admin.AdminApis;
-import io.tidemark.broker.api.records.RecordApis;
+import io.tidemark.broker.api.transactions.InitProducerIdHandler;
+import io.tidemark.broker.coordinator.ProducerIdSource;
 import io.tidemark.broker.group.GroupConfigs;
 import io.tidemark.broker.group.GroupSettings;
+import io.tidemark.broker.transaction.Answer;
 import io.tidemark.config.AutoTopicCreation;
 import io.tidemark.config.KeyValues;
 import io.tidemark.config.NodeRole;
+import io.tidemark.model.metadata.ErrorCode;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The APIs of a broker over a {@link FakeQuorum}, without a socket. {@link TestBroker} has one. */
 public final class TestApis {
@@ -24,8 +28,12 @@ public final class TestApis {
     /** Registers all APIs that need no partition, except those of groups. */
     static ApiDispatcher.Builder withoutPartitions(FakeQuorum quorum, int brokerId) {
         ApiDispatcher.Builder apis = new ApiDispatcher.Builder(quorum, CLUSTER_ID, brokerId);
-        RecordApis.registerProducerIds(
-                apis, quorum, brokerId, () -> quorum.get().broker(brokerId).epoch());
+        ProducerIdSource ids = new ProducerIdSource(
+                quorum, brokerId, () -> quorum.get().broker(brokerId).epoch());
+        apis.register(
+                ApiKeys.INIT_PRODUCER_ID,
+                new InitProducerIdHandler(
+                        ids, (request, then) -> then.accept(Answer.undecided(ErrorCode.NOT_COORDINATOR))));
         return AdminApis.register(apis, environment(quorum, brokerId));
     }
 

@@ -24,8 +24,10 @@ import org.apache.kafka.common.requests.UpdateFeaturesResponse;
 final class UpdateFeaturesHandler implements ApiHandler {
     private final QuorumRequest quorum;
     private final QuorumMembership members;
+    private final ClusterFeatures features;
 
-    UpdateFeaturesHandler(QuorumRequest quorum, QuorumMembership members) {
+    UpdateFeaturesHandler(QuorumRequest quorum, QuorumMembership members, ClusterFeatures features) {
+        this.features = features;
         this.quorum = quorum;
         this.members = members;
     }
@@ -38,7 +40,7 @@ final class UpdateFeaturesHandler implements ApiHandler {
             if (update.feature().equals(MetadataLevel.FEATURE)) {
                 metadata = update;
             } else {
-                String problem = problem(update);
+                String problem = features.problemWith(update.feature(), update.versionLevel());
                 if (problem != null) {
                     answer(call, new ApiError(Errors.INVALID_UPDATE_VERSION, problem));
                     return;
@@ -50,14 +52,6 @@ final class UpdateFeaturesHandler implements ApiHandler {
         } else {
             raise(call, metadata.versionLevel());
         }
-    }
-
-    private static String problem(FeatureUpdateItem update) {
-        Short only = ClusterFeatures.FIXED.get(update.feature());
-        if (only == null) {
-            return "unknown feature " + update.feature();
-        }
-        return only == update.versionLevel() ? null : "feature " + update.feature() + " supports only level " + only;
     }
 
     private void raise(Call call, int level) {

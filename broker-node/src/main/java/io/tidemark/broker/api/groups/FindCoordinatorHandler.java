@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -20,22 +21,22 @@ import org.apache.kafka.common.requests.FindCoordinatorResponse;
 
 /**
  * Handles FindCoordinator. The coordinator of a group is the leader of the group's partition of
- * {@code __consumer_offsets}, which is created at the first request for a group. Transactions and share groups are not
- * supported yet: a producer with a transactional id receives an error that it does not retry.
+ * {@code __consumer_offsets}, and that of a transactional id the leader of its partition of {@code __transaction_state}.
+ * Each topic is created at the first request that needs it. Share groups are not supported yet.
  */
 final class FindCoordinatorHandler implements ApiHandler {
     private static final short FIRST_WITH_MANY_KEYS = 4;
-    private static final String NO_TRANSACTIONS =
-            "Transactions are not supported yet; use an idempotent producer without transactional.id.";
 
     private final Supplier<ClusterImage> image;
     private final int brokerId;
     private final Groups groups;
+    private final Function<String, Optional<PartitionState>> transactions;
 
-    FindCoordinatorHandler(Supplier<ClusterImage> image, int brokerId, Groups groups) {
+    FindCoordinatorHandler(Supplier<ClusterImage> image, int brokerId, Groups groups, Function<String, Optional<PartitionState>> transactions) {
         this.image = image;
         this.brokerId = brokerId;
         this.groups = groups;
+        this.transactions = transactions;
     }
 
     @Override
@@ -59,12 +60,11 @@ final class FindCoordinatorHandler implements ApiHandler {
     }
 
     private Coordinator find(byte type, String key, ClusterView view) {
-        if (type == CoordinatorType.TRANSACTION.id()) {
-            return none(key, Errors.UNSUPPORTED_VERSION).setErrorMessage(NO_TRANSACTIONS);
-        } else if (type != CoordinatorType.GROUP.id()) {
+        boolean ofGroup = type == CoordinatorType.GROUP.id();
+        if (!ofGroup && type != CoordinatorType.TRANSACTION.id()) {
             return none(key, Errors.INVALID_REQUEST);
         }
-        Optional<PartitionState> partition = groups.partitionOf(key);
+        Optional<PartitionState> partition = ofGroup ? groups.partitionOf(key) : transactions.apply(key);
         int leader = partition.map(view::leader).orElse(ClusterView.NO_BROKER);
         if (leader == ClusterView.NO_BROKER) {
             return none(key, Errors.COORDINATOR_NOT_AVAILABLE);

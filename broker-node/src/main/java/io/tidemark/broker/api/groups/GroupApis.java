@@ -6,7 +6,10 @@ import io.tidemark.broker.api.Permissions;
 import io.tidemark.broker.group.Groups;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
@@ -47,11 +50,14 @@ public final class GroupApis {
         this.calls = new GroupCalls(groups);
     }
 
-    /** @param image returns the image that this broker has applied */
+    /**
+     * @param image returns the image that this broker has applied
+     * @param transactions returns the partition whose leader coordinates a transactional id, once it exists
+     */
     public static ApiDispatcher.Builder register(
-            ApiDispatcher.Builder apis, Supplier<ClusterImage> image, int brokerId, Groups groups) {
+            ApiDispatcher.Builder apis, Supplier<ClusterImage> image, int brokerId, Groups groups, Function<String, Optional<PartitionState>> transactions) {
         GroupApis handlers = new GroupApis(groups);
-        return apis.register(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(image, brokerId, groups))
+        return apis.register(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(image, brokerId, groups, transactions))
                 .register(ApiKeys.JOIN_GROUP, handlers::join)
                 .register(ApiKeys.SYNC_GROUP, handlers::sync)
                 .register(ApiKeys.HEARTBEAT, handlers::heartbeat)
@@ -62,6 +68,7 @@ public final class GroupApis {
                 .register(ApiKeys.LIST_GROUPS, handlers::list)
                 .register(ApiKeys.DELETE_GROUPS, handlers::delete)
                 .register(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(image, handlers.calls))
+                .register(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(image, handlers.calls))
                 .register(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(image, handlers.calls))
                 .register(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(image, handlers.calls));
     }

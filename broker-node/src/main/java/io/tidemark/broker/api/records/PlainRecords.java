@@ -31,7 +31,7 @@ final class PlainRecords {
     static boolean areSound(
             ByteBuffer buffer, int at, BatchHeader header, boolean keyed, long earliestMs, long latestMs) {
         boolean asProduced = header.baseOffset() == 0
-                && header.attributes() == 0
+                && (header.attributes() & ~BatchHeader.TRANSACTIONAL) == 0
                 && header.count() > 0
                 && header.lastOffsetDelta() == header.count() - 1
                 && (!header.hasProducerId() || header.baseSequence() >= 0)

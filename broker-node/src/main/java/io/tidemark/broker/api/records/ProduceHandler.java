@@ -2,10 +2,12 @@ package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.Gather;
+import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.TransactionalWrite;
 import io.tidemark.broker.traffic.Counted;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -13,6 +15,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -30,6 +33,12 @@ import org.apache.kafka.storage.internals.log.RecordValidationException;
  * all batches is known (R5.1-R5.11).
  */
 public final class ProduceHandler implements ApiHandler {
+    /** From this version on clients know TRANSACTION_ABORTABLE (T3.5). */
+    private static final short ABORTABLE_VERSION = 11;
+
+    /** From this version on clients leave it to the leader to add the partition to their transaction (T3.3). */
+    private static final short NEW_CLIENT_VERSION = 12;
+
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
 
@@ -68,12 +77,7 @@ public final class ProduceHandler implements ApiHandler {
     }
 
     private static Errors refusal(ProduceRequest request) {
-        if (request.acks() < -1 || request.acks() > 1) {
-            return Errors.INVALID_REQUIRED_ACKS;
-        }
-        // Transactional producers are refused when they request a producer id, so there is no transaction that such a
-        // batch could belong to.
-        return request.transactionalId() == null ? Errors.NONE : Errors.INVALID_TXN_STATE;
+        return request.acks() < -1 || request.acks() > 1 ? Errors.INVALID_REQUIRED_ACKS : Errors.NONE;
     }
 
     private void produce(
@@ -92,6 +96,11 @@ public final class ProduceHandler implements ApiHandler {
             pending.refuse(row, Errors.forException(e), e.getMessage());
             return;
         }
+        BatchHeader header = batch.header();
+        if (header.isTransactional() && header.hasProducerId() && !header.isControl()) {
+            produceInTransaction(topic, id, batch, row, pending, deadlineMs);
+            return;
+        }
         pending.gather.oneMore();
         new PartitionRows.Visit(partitions.loopOf(id), id) {
             @Override
@@ -105,6 +114,30 @@ public final class ProduceHandler implements ApiHandler {
                 batch.release();
             }
         }.start();
+    }
+
+    private void produceInTransaction(
+            TopicState topic,
+            PartitionId id,
+            ProducedBatch batch,
+            ProduceResponseData.PartitionProduceResponse row,
+            Pending pending,
+            long deadlineMs) {
+        ProduceRequest request = pending.request;
+        if (request.transactionalId() == null || request.transactionalId().isEmpty()) {
+            pending.refuse(
+                    row, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "a transactional batch needs a transactional id");
+            batch.release();
+            return;
+        }
+        TransactionalWrite write =
+                new TransactionalWrite(request.transactionalId(), request.version() >= NEW_CLIENT_VERSION, deadlineMs);
+        Consumer<Errors> refuse = error -> {
+            pending.refuse(row, error, null);
+            batch.release();
+        };
+        new PartitionRows(partitions, pending.gather)
+                .ask(topic, id.partition(), refuse, host -> host.transactions().produce(batch, request.acks(), write));
     }
 
     /** One request, until the outcome of all its batches is known. Used on the connection's loop only. */
@@ -143,7 +176,8 @@ public final class ProduceHandler implements ApiHandler {
 
         private void refuse(ProduceResponseData.PartitionProduceResponse row, Errors error, String message) {
             home.tally().add(Counted.FAILED_PRODUCES, 1);
-            row.setErrorCode(error.code()).setErrorMessage(message);
+            boolean known = error != Errors.TRANSACTION_ABORTABLE || request.version() >= ABORTABLE_VERSION;
+            row.setErrorCode((known ? error : Errors.INVALID_TXN_STATE).code()).setErrorMessage(message);
         }
 
         /** Enters the outcome of a batch in its row. */

@@ -211,8 +211,8 @@ final class ProducedBatch implements ClientBatch {
             throw new RecordTooLargeException(
                     "a batch has " + header.count() + " records; at most " + MAX_RECORDS + " are allowed");
         }
-        if (header.isTransactional()) {
-            throw new InvalidRecordException("transactions are not supported yet");
+        if (header.isTransactional() && !header.hasProducerId()) {
+            throw new InvalidRecordException("a transactional batch must have a producer id");
         }
         if (header.isControl()) {
             throw new InvalidRecordException("clients must not write control batches");

@@ -1,10 +1,8 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiDispatcher;
-import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.model.metadata.ClusterImage;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -25,17 +23,5 @@ public final class RecordApis {
                 .register(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(image, partitions))
                 .register(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(image, partitions))
                 .register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndHandler(image, partitions));
-    }
-
-    /**
-     * Registers the API that allocates producer ids, which needs no partition.
-     *
-     * @param brokerEpoch returns the epoch of the registration, -1 before it
-     */
-    public static ApiDispatcher.Builder registerProducerIds(
-            ApiDispatcher.Builder apis, QuorumPort quorum, int brokerId, LongSupplier brokerEpoch) {
-        return apis.register(
-                ApiKeys.INIT_PRODUCER_ID,
-                new InitProducerIdHandler(new ProducerIdSource(quorum, brokerId, brokerEpoch)));
     }
 }

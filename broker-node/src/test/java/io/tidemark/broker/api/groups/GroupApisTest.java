@@ -24,6 +24,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -87,7 +88,7 @@ class GroupApisTest {
                 quorum,
                 new Partitions(List.of(loop)),
                 quorum);
-        apis = GroupApis.register(TestApis.builder(quorum), quorum, 1, groups).build();
+        apis = GroupApis.register(TestApis.builder(quorum), quorum, 1, groups, id -> Optional.empty()).build();
     }
 
     @AfterEach

@@ -1,11 +1,13 @@
-package io.tidemark.broker.api.records;
+package io.tidemark.broker.coordinator;
 
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,27 +18,32 @@ import java.util.function.LongSupplier;
  * a tenth of the current one is left. Ids that are left when the broker stops are never used. May be called on any
  * thread.
  */
-final class ProducerIdSource {
+public final class ProducerIdSource {
     private static final int FEW = 100;
+    private static final int MOST_SPARE = 64;
 
     private final QuorumPort quorum;
     private final int brokerId;
     private final LongSupplier brokerEpoch;
     private final Queue<CompletableFuture<Long>> waiting = new ArrayDeque<>();
+    /** The ids that a coordinator has passed over, by the partition of the coordinator that can use them. */
+    private final Map<Integer, Queue<Long>> spare = new HashMap<>();
+
     private long next;
     private long end;
     private long nextBlock;
     private long nextBlockEnd;
     private boolean asking;
 
-    ProducerIdSource(QuorumPort quorum, int brokerId, LongSupplier brokerEpoch) {
+    /** @param brokerEpoch returns the epoch of the registration, -1 before it */
+    public ProducerIdSource(QuorumPort quorum, int brokerId, LongSupplier brokerEpoch) {
         this.quorum = quorum;
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
     }
 
     /** Returns the next id. Fails if the controllers allocate no block; the next call requests one again. */
-    CompletionStage<Long> next() {
+    public CompletionStage<Long> next() {
         CompletableFuture<Long> result = new CompletableFuture<>();
         long id = -1;
         boolean ask;
@@ -56,6 +63,38 @@ final class ProducerIdSource {
             ask();
         }
         return result;
+    }
+
+    /** T0.7: like {@link #next()}, but returns an id that names this one of that many coordinators. */
+    CompletionStage<Long> next(int partition, int partitions) {
+        while (true) {
+            Long fitting = takeSpare(partition, partitions);
+            if (fitting != null) {
+                return CompletableFuture.completedFuture(fitting);
+            }
+            CompletableFuture<Long> any = next().toCompletableFuture();
+            if (!any.isDone() || any.isCompletedExceptionally()) {
+                return any.thenCompose(id -> {
+                    keepSpare(id, partitions);
+                    return next(partition, partitions);
+                });
+            }
+            keepSpare(any.join(), partitions);
+        }
+    }
+
+    private synchronized Long takeSpare(int partition, int partitions) {
+        Queue<Long> ids = spare.getOrDefault(partition, new ArrayDeque<>(0));
+        // The topic may have been created again with another number of partitions.
+        ids.removeIf(id -> id % partitions != partition);
+        return ids.poll();
+    }
+
+    private synchronized void keepSpare(long id, int partitions) {
+        Queue<Long> ids = spare.computeIfAbsent((int) (id % partitions), partition -> new ArrayDeque<>());
+        if (ids.size() < MOST_SPARE) {
+            ids.add(id);
+        }
     }
 
     private boolean available() {

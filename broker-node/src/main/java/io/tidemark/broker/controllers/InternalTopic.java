@@ -1,70 +1,70 @@
-package io.tidemark.broker.group;
+package io.tidemark.broker.controllers;
 
 import com.google.common.util.concurrent.RateLimiter;
-import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates {@code __consumer_offsets} when a group is first used: one attempt at a time, and at most one a second. */
-final class OffsetsTopic {
-    private static final Logger LOG = LoggerFactory.getLogger(OffsetsTopic.class);
+/**
+ * Creates the topic of a kind of coordinator when it is first needed: one attempt at a time, and at most one a second.
+ * May be called on any thread.
+ */
+public final class InternalTopic {
+    private static final Logger LOG = LoggerFactory.getLogger(InternalTopic.class);
 
     private final QuorumPort quorum;
-    private final GroupCoordinatorConfig config;
+    private final QuorumCommand.NewTopic topic;
+    private final String replicasKey;
+    private final String purpose;
     private final String client;
     private final AtomicBoolean underWay = new AtomicBoolean();
     private final RateLimiter attempts = RateLimiter.create(1);
 
-    OffsetsTopic(QuorumPort quorum, GroupCoordinatorConfig config, int brokerId) {
+    /**
+     * @param replicasKey the configuration key that sets the replication factor
+     * @param purpose names the feature that needs the topic, as a plural noun
+     */
+    public InternalTopic(
+            QuorumPort quorum, int brokerId, QuorumCommand.NewTopic topic, String replicasKey, String purpose) {
         this.quorum = quorum;
-        this.config = config;
-        this.client = "broker-" + brokerId + "-groups";
+        this.topic = topic;
+        this.replicasKey = replicasKey;
+        this.purpose = purpose;
+        this.client = "broker-" + brokerId + "-" + purpose;
     }
 
     /** Starts the creation unless one is under way. The new topic appears in the cluster image. Does not block. */
-    void create(ClusterImage image) {
+    public void create(ClusterImage image) {
         if (underWay.get() || !attempts.tryAcquire() || !underWay.compareAndSet(false, true)) {
             return;
         }
-        int replicas = config.offsetsTopicReplicationFactor();
         long usable = image.brokers().values().stream()
                 .filter(broker -> broker.active())
                 .count();
-        if (usable < replicas) {
+        if (usable < topic.replicationFactor()) {
             LOG.warn(
-                    "cannot create {} yet: it needs {} live brokers (offsets.topic.replication.factor), and there are"
-                            + " {}. Consumer groups do not work until then",
-                    OffsetsPartitions.TOPIC,
-                    replicas,
-                    usable);
+                    "cannot create {} yet: it needs {} live brokers ({}), and there are {}. Clients cannot use {} until"
+                            + " then",
+                    topic.name(),
+                    topic.replicationFactor(),
+                    replicasKey,
+                    usable,
+                    purpose);
             underWay.set(false);
             return;
         }
-        Map<String, String> settings = Map.of(
-                TopicConfig.CLEANUP_POLICY_CONFIG,
-                TopicConfig.CLEANUP_POLICY_COMPACT,
-                TopicConfig.COMPRESSION_TYPE_CONFIG,
-                "producer",
-                TopicConfig.SEGMENT_BYTES_CONFIG,
-                String.valueOf(config.offsetsTopicSegmentBytes()));
-        QuorumCommand.NewTopic topic = new QuorumCommand.NewTopic(
-                OffsetsPartitions.TOPIC, config.offsetsTopicPartitions(), replicas, List.of(), settings);
         quorum.submit(new QuorumCommand.CreateTopics(List.of(topic), false, client))
                 .whenComplete((answer, failure) -> {
                     underWay.set(false);
                     if (failure != null) {
                         LOG.warn(
                                 "cannot create {}: no answer from the controllers: {}",
-                                OffsetsPartitions.TOPIC,
+                                topic.name(),
                                 failure.toString());
                     } else {
                         report(answer.reply());
@@ -72,9 +72,9 @@ final class OffsetsTopic {
                 });
     }
 
-    private static void report(QuorumReply reply) {
+    private void report(QuorumReply reply) {
         if (!(reply instanceof QuorumReply.Topics topics)) {
-            LOG.warn("cannot create {}: {}", OffsetsPartitions.TOPIC, reply);
+            LOG.warn("cannot create {}: {}", topic.name(), reply);
             return;
         }
         for (QuorumReply.Topics.Result result : topics.results()) {

@@ -1,0 +1,83 @@
+package io.tidemark.broker.api.groups;
+
+import io.tidemark.broker.api.ApiHandler;
+import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.net.Call;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
+import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/**
+ * Handles TxnOffsetCommit (T5.1). Passes only the offsets of existing partitions to the coordinator. From version 6 on
+ * clients name topics by id.
+ */
+final class TxnOffsetCommitHandler implements ApiHandler {
+    private static final short KNOWS_LOADING_VERSION = 2;
+
+    private final Supplier<ClusterImage> image;
+    private final GroupCalls calls;
+
+    TxnOffsetCommitHandler(Supplier<ClusterImage> image, GroupCalls calls) {
+        this.image = image;
+        this.calls = calls;
+    }
+
+    @Override
+    public void handle(Call call) {
+        TxnOffsetCommitRequest request = (TxnOffsetCommitRequest) call.body();
+        boolean byId = TxnOffsetCommitResponse.useTopicIds(request.version());
+        TxnOffsetCommitResponse.Builder response = TxnOffsetCommitResponse.newBuilder(byId);
+        ClusterImage current = image.get();
+        List<TxnOffsetCommitRequestTopic> known = new ArrayList<>();
+        for (TxnOffsetCommitRequestTopic asked : request.data().topics()) {
+            TopicState topic = byId ? current.topic(ClusterView.topicId(asked.topicId())) : current.topic(asked.name());
+            Errors unknown = byId && topic == null ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            List<TxnOffsetCommitRequestPartition> partitions = new ArrayList<>();
+            for (TxnOffsetCommitRequestPartition partition : asked.partitions()) {
+                if (topic == null || topic.partition(partition.partitionIndex()) == null) {
+                    response.addPartition(asked.topicId(), asked.name(), partition.partitionIndex(), unknown);
+                } else {
+                    partitions.add(partition);
+                }
+            }
+            if (!partitions.isEmpty()) {
+                known.add(new TxnOffsetCommitRequestTopic()
+                        .setTopicId(ClusterView.uuid(topic.id()))
+                        .setName(topic.name())
+                        .setPartitions(partitions));
+            }
+        }
+        if (known.isEmpty()) {
+            call.respond(response.build());
+            return;
+        }
+        TxnOffsetCommitRequestData narrowed = request.data().duplicate().setTopics(known);
+        calls.answer(
+                call,
+                (coordinator, context) ->
+                        coordinator.commitTransactionalOffsets(context, narrowed, BufferSupplier.NO_CACHING),
+                committed ->
+                        response.merge(forVersion(committed, request.version())).build());
+    }
+
+    /** T1.2. */
+    private static TxnOffsetCommitResponseData forVersion(TxnOffsetCommitResponseData response, short version) {
+        if (version < KNOWS_LOADING_VERSION) {
+            response.topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .filter(row -> row.errorCode() == Errors.COORDINATOR_LOAD_IN_PROGRESS.code())
+                    .forEach(row -> row.setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
+        }
+        return response;
+    }
+}

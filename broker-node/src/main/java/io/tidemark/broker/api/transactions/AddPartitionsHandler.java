@@ -1,0 +1,149 @@
+package io.tidemark.broker.api.transactions;
+
+import com.google.common.collect.Lists;
+import io.tidemark.broker.api.ApiHandler;
+import io.tidemark.broker.api.Gather;
+import io.tidemark.broker.coordinator.BrokerTags;
+import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.Transactions;
+import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.net.Call;
+import io.tidemark.broker.transaction.Answer;
+import io.tidemark.broker.transaction.Producer;
+import io.tidemark.broker.transaction.Request;
+import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
+import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
+
+/**
+ * Handles AddPartitionsToTxn: up to version 3 from an old client for its own transaction (T2.9), from version 4 on from
+ * partition leaders for many transactions (T2.10, T3.3, T3.4).
+ */
+final class AddPartitionsHandler implements ApiHandler {
+    private static final short KNOWS_FENCED_VERSION = 2;
+    private static final short FROM_LEADERS_VERSION = 4;
+
+    /** One partition of the request; {@code partition} is null if this broker does not know it. */
+    private record Row(TransactionPartition partition, AddPartitionsToTxnPartitionResult result) {}
+
+    private final TransactionContext context;
+    private final Transactions transactions;
+
+    AddPartitionsHandler(TransactionContext context, Transactions transactions) {
+        this.context = context;
+        this.transactions = transactions;
+    }
+
+    @Override
+    public void handle(Call call) {
+        AddPartitionsToTxnRequestData request = ((AddPartitionsToTxnRequest) call.body()).data();
+        AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
+        PartitionLoop home = context.partitions().loop(call.loopIndex());
+        home.refreshTime();
+        Gather gather = new Gather(home, () -> call.respond(new AddPartitionsToTxnResponse(response)));
+        if (call.body().version() < FROM_LEADERS_VERSION) {
+            List<Row> rows = rows(request.v3AndBelowTopics(), null, response.resultsByTopicV3AndBelow());
+            Producer producer = new Producer(request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch());
+            boolean knowsFenced = call.body().version() >= KNOWS_FENCED_VERSION;
+            submit(
+                    rows,
+                    all -> new Request.Add(request.v3AndBelowTransactionalId(), producer, all, call.connectionId()),
+                    gather,
+                    answer -> fill(rows, TransactionApis.code(answer.error(), knowsFenced)));
+        } else {
+            for (AddPartitionsToTxnTransaction asked : request.transactions()) {
+                AddPartitionsToTxnResult result =
+                        new AddPartitionsToTxnResult().setTransactionalId(asked.transactionalId());
+                response.resultsByTransaction().add(result);
+                fromLeader(asked, result, gather);
+            }
+        }
+        gather.oneDone();
+    }
+
+    private void fromLeader(AddPartitionsToTxnTransaction asked, AddPartitionsToTxnResult result, Gather gather) {
+        BrokerTags.Question tag = BrokerTags.Question.of(asked);
+        List<Row> all = rows(asked.topics(), tag == null ? null : tag.topicId(), result.topicResults());
+        String id = asked.transactionalId();
+        Producer producer = new Producer(asked.producerId(), asked.producerEpoch());
+        Function<List<TransactionPartition>, Request> request = partitions -> {
+            if (!asked.verifyOnly()) {
+                return new Request.Register(id, producer, partitions);
+            }
+            return tag != null && tag.inquiry()
+                    ? new Request.Inquire(producer, partitions.get(0))
+                    : new Request.Verify(id, producer, partitions.get(0));
+        };
+        // Partitions are added together, but verified one by one.
+        for (List<Row> rows : asked.verifyOnly() ? Lists.partition(all, 1) : List.of(all)) {
+            submit(rows, request, gather, answer -> {
+                fill(rows, answer.error().clientCode());
+                if (tag != null && all.size() == 1) {
+                    BrokerTags.addCoordinatorEpoch(result, answer.coordinatorEpoch());
+                }
+            });
+        }
+    }
+
+    /** @param topicId the id that the topics must have; null for any */
+    private List<Row> rows(
+            Iterable<AddPartitionsToTxnTopic> topics, TopicId topicId, AddPartitionsToTxnTopicResultCollection results) {
+        ClusterImage image = context.image().get();
+        List<Row> rows = new ArrayList<>();
+        for (AddPartitionsToTxnTopic asked : topics) {
+            TopicState topic = topicId == null ? image.topic(asked.name()) : image.topic(topicId);
+            AddPartitionsToTxnTopicResult result = new AddPartitionsToTxnTopicResult().setName(asked.name());
+            results.add(result);
+            for (int number : asked.partitions()) {
+                // A coordinator is the only writer of its log, so that log takes no marker.
+                PartitionState state =
+                        topic == null || topic.name().equals(TransactionContext.TOPIC) ? null : topic.partition(number);
+                Row row = new Row(
+                        state == null ? null : new TransactionPartition(topic.name(), state.id()),
+                        new AddPartitionsToTxnPartitionResult().setPartitionIndex(number));
+                result.resultsByPartition().add(row.result());
+                rows.add(row);
+            }
+        }
+        return rows;
+    }
+
+    /** Asks the coordinator about all rows, or about none if one of them is unknown. */
+    private void submit(
+            List<Row> rows,
+            Function<List<TransactionPartition>, Request> request,
+            Gather gather,
+            Consumer<Answer> answered) {
+        List<TransactionPartition> partitions = new ArrayList<>(rows.size());
+        for (Row row : rows) {
+            Errors error = row.partition() == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.OPERATION_NOT_ATTEMPTED;
+            row.result().setPartitionErrorCode(error.code());
+            partitions.add(row.partition());
+        }
+        if (!partitions.isEmpty() && !partitions.contains(null)) {
+            gather.oneMore();
+            transactions.submit(request.apply(partitions), answer -> gather.done(() -> answered.accept(answer)));
+        }
+    }
+
+    private static void fill(List<Row> rows, short error) {
+        rows.forEach(row -> row.result().setPartitionErrorCode(error));
+    }
+}

@@ -1,0 +1,77 @@
+package io.tidemark.broker.api.transactions;
+
+import io.tidemark.broker.api.ApiHandler;
+import io.tidemark.broker.api.Gather;
+import io.tidemark.broker.coordinator.Transactions;
+import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.net.Call;
+import io.tidemark.broker.transaction.MissingMarker;
+import io.tidemark.broker.transaction.Transaction;
+import io.tidemark.broker.transaction.TransactionPartition;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeTransactionsRequest;
+import org.apache.kafka.common.requests.DescribeTransactionsResponse;
+
+/** Handles DescribeTransactions (T2.26). Of an ending transaction it names the partitions that lack their markers. */
+final class DescribeTransactionsHandler implements ApiHandler {
+    private final Partitions partitions;
+    private final Transactions transactions;
+
+    DescribeTransactionsHandler(Partitions partitions, Transactions transactions) {
+        this.partitions = partitions;
+        this.transactions = transactions;
+    }
+
+    @Override
+    public void handle(Call call) {
+        DescribeTransactionsResponseData response = new DescribeTransactionsResponseData();
+        Gather gather = new Gather(
+                partitions.loop(call.loopIndex()), () -> call.respond(new DescribeTransactionsResponse(response)));
+        // Once each: a short request must not ask for a large transaction a million times.
+        for (String id : new LinkedHashSet<>(((DescribeTransactionsRequest) call.body()).data().transactionalIds())) {
+            DescribeTransactionsResponseData.TransactionState row =
+                    new DescribeTransactionsResponseData.TransactionState().setTransactionalId(id);
+            response.transactionStates().add(row);
+            gather.oneMore();
+            transactions.ask(
+                    id,
+                    coordinator -> {
+                        Transaction transaction = coordinator.transaction(id);
+                        List<MissingMarker> missing = coordinator.missingMarkers(id);
+                        gather.done(() -> fill(row, transaction, missing));
+                    },
+                    error -> gather.done(() -> row.setErrorCode(error.clientCode())));
+        }
+        gather.oneDone();
+    }
+
+    private static void fill(
+            DescribeTransactionsResponseData.TransactionState row, Transaction transaction, List<MissingMarker> missing) {
+        if (transaction == null) {
+            row.setErrorCode(Errors.TRANSACTIONAL_ID_NOT_FOUND.code());
+            return;
+        }
+        row.setTransactionState(transaction.state().kafkaName())
+                .setTransactionTimeoutMs(transaction.timeoutMs())
+                .setTransactionStartTimeMs(transaction.startedMs())
+                .setProducerId(transaction.producer().id())
+                .setProducerEpoch(transaction.producer().epoch());
+        Stream<TransactionPartition> open = missing.isEmpty()
+                ? transaction.partitions().stream()
+                : missing.stream().map(MissingMarker::partition);
+        open.sorted(Comparator.comparing(TransactionPartition::topic).thenComparing(TransactionPartition::id))
+                .forEach(partition -> {
+                    DescribeTransactionsResponseData.TopicData topic = row.topics().find(partition.topic());
+                    if (topic == null) {
+                        topic = new DescribeTransactionsResponseData.TopicData().setTopic(partition.topic());
+                        row.topics().add(topic);
+                    }
+                    topic.partitions().add(partition.id().partition());
+                });
+    }
+}

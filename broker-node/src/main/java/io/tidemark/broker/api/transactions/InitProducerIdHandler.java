@@ -1,0 +1,69 @@
+package io.tidemark.broker.api.transactions;
+
+import io.tidemark.broker.api.ApiHandler;
+import io.tidemark.broker.coordinator.ProducerIdSource;
+import io.tidemark.broker.coordinator.Transactions;
+import io.tidemark.broker.net.Call;
+import io.tidemark.broker.transaction.Answer;
+import io.tidemark.broker.transaction.Producer;
+import io.tidemark.broker.transaction.Request;
+import io.tidemark.model.metadata.ErrorCode;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.InitProducerIdResponse;
+
+/**
+ * Handles InitProducerId (T2.3). A request with a transactional id goes to its coordinator. Any other producer receives
+ * a new id with epoch 0, also if it has an id and requests a new epoch (KIP-360), since nothing ties it to the old one.
+ * While no id is available, clients receive COORDINATOR_LOAD_IN_PROGRESS, which all of them retry.
+ */
+public final class InitProducerIdHandler implements ApiHandler {
+    private static final int TIMEOUT_MS = 5000;
+    private static final short KNOWS_FENCED_VERSION = 4;
+
+    private final ProducerIdSource ids;
+    private final BiConsumer<Request, Consumer<Answer>> coordinators;
+
+    /** @param coordinators see {@link Transactions#submit} */
+    public InitProducerIdHandler(ProducerIdSource ids, BiConsumer<Request, Consumer<Answer>> coordinators) {
+        this.ids = ids;
+        this.coordinators = coordinators;
+    }
+
+    @Override
+    public void handle(Call call) {
+        InitProducerIdRequestData request = ((InitProducerIdRequest) call.body()).data();
+        Producer named = new Producer(request.producerId(), request.producerEpoch());
+        boolean valid = named.equals(Producer.NONE) || named.id() >= 0 && named.epoch() >= 0;
+        if (!valid || "".equals(request.transactionalId())) {
+            respond(call, ErrorCode.INVALID_REQUEST, Producer.NONE);
+        } else if (request.transactionalId() != null) {
+            coordinators.accept(
+                    new Request.Init(
+                            request.transactionalId(), named, request.transactionTimeoutMs(), call.connectionId()),
+                    answer -> respond(call, answer.error(), answer.producer()));
+        } else {
+            ids.next()
+                    .toCompletableFuture()
+                    .orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .whenComplete((id, failure) -> {
+                        if (failure == null) {
+                            respond(call, ErrorCode.NONE, new Producer(id, (short) 0));
+                        } else {
+                            respond(call, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, Producer.NONE);
+                        }
+                    });
+        }
+    }
+
+    private static void respond(Call call, ErrorCode error, Producer producer) {
+        call.respond(new InitProducerIdResponse(new InitProducerIdResponseData()
+                .setErrorCode(TransactionApis.code(error, call.body().version() >= KNOWS_FENCED_VERSION))
+                .setProducerId(producer.id())
+                .setProducerEpoch(producer.epoch())));
+    }
+}

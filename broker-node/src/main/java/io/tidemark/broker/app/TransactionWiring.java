@@ -1,0 +1,84 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.controllers.InternalTopic;
+import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.coordinator.ProducerIdSource;
+import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.group.Groups;
+import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.net.NetServer;
+import io.tidemark.broker.peer.PeerConnection;
+import io.tidemark.broker.peer.PeerSettings;
+import io.tidemark.broker.transaction.TransactionSettings;
+import io.tidemark.config.BrokerConfig;
+import io.tidemark.config.TransactionConfig;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.QuorumCommand;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.config.TopicConfig;
+
+/** Connects transactions with the other parts of a broker. */
+final class TransactionWiring {
+    private static final int CONNECT_TIMEOUT_MS = 1_000;
+
+    /** Longer than the other broker waits for the replication of a marker, also in the group coordinator. */
+    private static final int REQUEST_TIMEOUT_MS = 10_000;
+
+    private TransactionWiring() {}
+
+    /** @param brokerEpoch returns -1 before the registration */
+    static TransactionContext context(
+            BrokerConfig config,
+            LongSupplier brokerEpoch,
+            Supplier<ClusterImage> image,
+            Partitions partitions,
+            QuorumPort quorum,
+            Groups groups,
+            NetServer server) {
+        TransactionConfig own = config.transactions();
+        PeerSettings peers = new PeerSettings(
+                "broker-" + config.nodeId() + "-transactions",
+                CONNECT_TIMEOUT_MS,
+                REQUEST_TIMEOUT_MS,
+                config.network().requestMaxBytes());
+        InternalTopic topic = new InternalTopic(
+                quorum, config.nodeId(), stateTopic(own.log()), "transaction.state.log.replication.factor", "transactions");
+        return new TransactionContext(
+                config.nodeId(),
+                config.listeners().interBrokerName(),
+                new TransactionSettings(
+                        own.maxTimeoutMs(), own.idExpirationMs(), own.idExpirationCheckMs(), own.retryMs(), own.maxRetryMs()),
+                own.log().loadBytes(),
+                image,
+                partitions,
+                new ProducerIdSource(quorum, config.nodeId(), brokerEpoch),
+                topic::create,
+                groups::endTransaction,
+                (loop, endpoint) -> PeerConnection.open(server.loops().get(loop.index()), endpoint, peers),
+                System::currentTimeMillis,
+                server::newestConnection);
+    }
+
+    /** T2.1. */
+    private static QuorumCommand.NewTopic stateTopic(TransactionConfig.StateLog log) {
+        return new QuorumCommand.NewTopic(
+                TransactionContext.TOPIC,
+                log.partitions(),
+                log.replicationFactor(),
+                List.of(),
+                Map.of(
+                        TopicConfig.CLEANUP_POLICY_CONFIG,
+                        TopicConfig.CLEANUP_POLICY_COMPACT,
+                        TopicConfig.COMPRESSION_TYPE_CONFIG,
+                        "uncompressed",
+                        TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,
+                        "false",
+                        TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
+                        String.valueOf(log.minIsr()),
+                        TopicConfig.SEGMENT_BYTES_CONFIG,
+                        String.valueOf(log.segmentBytes())));
+    }
+}

@@ -1,0 +1,162 @@
+package io.tidemark.broker.coordinator;
+
+import io.tidemark.broker.transaction.Marker;
+import io.tidemark.broker.transaction.Producer;
+import io.tidemark.broker.transaction.StateRecord;
+import io.tidemark.broker.transaction.Transaction;
+import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.broker.transaction.TransactionState;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogKey;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue.PartitionsSchema;
+import org.organicdesign.fp.collections.ImSet;
+import org.organicdesign.fp.collections.PersistentHashSet;
+
+/** Translates between {@link StateRecord}s and Kafka's format of {@code __transaction_state} (T2.20, T2.21). */
+final class StateCodec {
+    private static final short KEY_TYPE = 0;
+    private static final short VALUE_VERSION = 1;
+    private static final int BATCH_BYTES = 256 << 10;
+    private static final TransactionState[] STATES = TransactionState.values();
+
+    /** Thrown for a record that this version cannot understand, and must not skip (T2.22). */
+    static final class UnknownValueException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        UnknownValueException(String message) {
+            super(message);
+        }
+    }
+
+    private StateCodec() {}
+
+    /** Returns batches with these records, in order. Their base offsets are not set. */
+    static List<ByteBuffer> batches(List<StateRecord> records, long timestampMs) {
+        List<ByteBuffer> batches = new ArrayList<>(1);
+        List<SimpleRecord> batch = new ArrayList<>();
+        int bytes = 0;
+        for (StateRecord record : records) {
+            if (bytes >= BATCH_BYTES) {
+                batches.add(batchOf(batch));
+                batch.clear();
+                bytes = 0;
+            }
+            byte[] key = MessageUtil.toVersionPrefixedBytes(
+                    KEY_TYPE, new TransactionLogKey().setTransactionalId(record.id()));
+            byte[] value = record.transaction() == null
+                    ? null
+                    : MessageUtil.toVersionPrefixedBytes(VALUE_VERSION, valueOf(record.transaction()));
+            batch.add(new SimpleRecord(timestampMs, key, value));
+            bytes += key.length + (value == null ? 0 : value.length);
+        }
+        batches.add(batchOf(batch));
+        return batches;
+    }
+
+    private static ByteBuffer batchOf(List<SimpleRecord> records) {
+        return MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new))
+                .buffer();
+    }
+
+    private static TransactionLogValue valueOf(Transaction transaction) {
+        Producer producer = transaction.producer();
+        Producer previous = transaction.previous();
+        TransactionLogValue value = new TransactionLogValue()
+                .setProducerId(producer.id())
+                .setProducerEpoch(producer.epoch())
+                .setPreviousProducerId(previous.id() == producer.id() ? Transaction.NO_ID : previous.id())
+                .setNextProducerId(transaction.nextProducerId())
+                .setTransactionTimeoutMs(transaction.timeoutMs())
+                .setTransactionStatus((byte) transaction.state().ordinal())
+                .setTransactionPartitions(
+                        transaction.state() == TransactionState.EMPTY ? null : topicsOf(transaction.partitions()))
+                .setTransactionLastUpdateTimestampMs(transaction.updatedMs())
+                .setTransactionStartTimestampMs(transaction.startedMs())
+                .setClientTransactionVersion(transaction.newClient() ? Marker.NEW_CLIENT_VERSION : 0);
+        if (previous.epoch() != Producer.NO_EPOCH) {
+            BrokerTags.addPreviousEpoch(value, previous.epoch());
+        }
+        return value;
+    }
+
+    private static List<PartitionsSchema> topicsOf(Collection<TransactionPartition> partitions) {
+        Map<TopicId, PartitionsSchema> topics = new LinkedHashMap<>();
+        for (TransactionPartition partition : partitions) {
+            topics.computeIfAbsent(partition.id().topicId(), id -> {
+                        PartitionsSchema topic = new PartitionsSchema().setTopic(partition.topic());
+                        BrokerTags.addTopicId(topic, id);
+                        return topic;
+                    })
+                    .partitionIds()
+                    .add(partition.id().partition());
+        }
+        return new ArrayList<>(topics.values());
+    }
+
+    /** Returns null for a record with an unknown type of key. Throws {@link UnknownValueException}. */
+    static StateRecord decode(Record record) {
+        ByteBuffer key = record.key();
+        if (key == null || key.remaining() < 2 || key.getShort() != KEY_TYPE) {
+            return null;
+        }
+        String id = new TransactionLogKey(new ByteBufferAccessor(key), KEY_TYPE).transactionalId();
+        return new StateRecord(record.offset(), id, record.hasValue() ? transactionOf(record.value()) : null);
+    }
+
+    private static Transaction transactionOf(ByteBuffer bytes) {
+        short version = bytes.getShort();
+        if (version < 0 || version > VALUE_VERSION) {
+            throw new UnknownValueException("its value has the unknown version " + version);
+        }
+        TransactionLogValue value = new TransactionLogValue(new ByteBufferAccessor(bytes), version);
+        if (value.transactionStatus() < 0 || value.transactionStatus() >= STATES.length) {
+            throw new UnknownValueException("it has the unknown state " + value.transactionStatus());
+        }
+        return new Transaction(
+                new Producer(value.producerId(), value.producerEpoch()),
+                previousOf(value),
+                value.nextProducerId(),
+                value.transactionTimeoutMs(),
+                STATES[value.transactionStatus()],
+                partitionsOf(value.transactionPartitions()),
+                value.transactionStartTimestampMs(),
+                value.transactionLastUpdateTimestampMs(),
+                value.clientTransactionVersion() >= Marker.NEW_CLIENT_VERSION);
+    }
+
+    private static Producer previousOf(TransactionLogValue value) {
+        short epoch = BrokerTags.previousEpoch(value);
+        if (value.previousProducerId() != Transaction.NO_ID) {
+            return new Producer(value.previousProducerId(), epoch);
+        }
+        return epoch == Producer.NO_EPOCH ? Producer.NONE : new Producer(value.producerId(), epoch);
+    }
+
+    private static ImSet<TransactionPartition> partitionsOf(List<PartitionsSchema> topics) {
+        ImSet<TransactionPartition> partitions = PersistentHashSet.empty();
+        for (PartitionsSchema topic : topics == null ? List.<PartitionsSchema>of() : topics) {
+            TopicId id = BrokerTags.topicId(topic);
+            if (id == null) {
+                throw new UnknownValueException("it names the topic " + topic.topic() + " without its id");
+            }
+            for (int number : topic.partitionIds()) {
+                partitions = partitions.put(new TransactionPartition(topic.topic(), new PartitionId(id, number)));
+            }
+        }
+        return partitions;
+    }
+}

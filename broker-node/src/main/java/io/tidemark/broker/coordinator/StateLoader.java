@@ -1,0 +1,132 @@
+package io.tidemark.broker.coordinator;
+
+import io.tidemark.broker.log.FileSlice;
+import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.ReadSink;
+import io.tidemark.broker.transaction.Coordinator;
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.WallTime;
+import io.tidemark.model.metadata.ErrorCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads a coordinator from its partition (T2.23): reads on the partition loop, and decodes on a reader thread. Damaged
+ * records are read again until they are repaired. The load ends without a result when its leader epoch does.
+ */
+final class StateLoader implements ReadSink {
+    private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
+    private static final long REPAIR_WAIT_MS = 200;
+
+    private final TransactionContext context;
+    private final PartitionLoop loop;
+    private final PartitionHost host;
+    private final int epoch;
+    private final long newestConnection;
+    private final long startedMs;
+    private final Consumer<Coordinator> then;
+    private final StateReplay replay = new StateReplay();
+    private String problem;
+
+    /** @param then receives the coordinator on the loop */
+    StateLoader(
+            TransactionContext context, PartitionLoop loop, PartitionHost host, int epoch, Consumer<Coordinator> then) {
+        this.context = context;
+        this.loop = loop;
+        this.host = host;
+        this.epoch = epoch;
+        this.newestConnection = context.newestConnection().getAsLong();
+        this.startedMs = loop.now().ms();
+        this.then = then;
+    }
+
+    /** The reason why the load makes no progress; null if it does. */
+    String problem() {
+        return problem;
+    }
+
+    void readNext() {
+        host.coordinator().read(epoch, replay.next(), context.loadBytes(), this);
+    }
+
+    @Override
+    public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
+        problem = null;
+        if (slice != null) {
+            beside(() -> replay(slice, logStart));
+            return;
+        }
+        Coordinator.Loaded loaded = new Coordinator.Loaded(
+                epoch, newestConnection, replay.records(), host.replica().stagedEnd());
+        MonoTime now = loop.now();
+        WallTime wall = context.wallTime();
+        beside(() -> {
+            Coordinator coordinator = new Coordinator(context.settings(), loaded, now, wall);
+            return () -> loaded(coordinator);
+        });
+    }
+
+    /** Runs {@code work} on a reader thread, and then its result on the loop. */
+    private void beside(Supplier<Runnable> work) {
+        loop.ports().readers().execute(() -> loop.post(work.get()));
+    }
+
+    private Runnable replay(FileSlice slice, long logStart) {
+        try {
+            ByteBuffer batches = ByteBuffer.allocate(slice.length());
+            slice.copyTo(batches);
+            return replay.replay(batches.flip(), logStart) ? this::readNext : this::damaged;
+        } catch (IOException e) {
+            return this::damaged;
+        } catch (RuntimeException e) {
+            return () -> unreadable(e);
+        } finally {
+            slice.release();
+        }
+    }
+
+    private void loaded(Coordinator coordinator) {
+        if (replay.skipped() > 0) {
+            LOG.warn("[{}] skipped {} records with an unknown type of key", host.name(), replay.skipped());
+        }
+        if (!replay.records().isEmpty()) {
+            long tookMs = loop.now().ms() - startedMs;
+            loop.log(host.name(), "loaded " + replay.records().size() + " transactional ids in " + tookMs + " ms");
+        }
+        then.accept(coordinator);
+    }
+
+    /** G3.7: this broker stays the leader during the repair, so no election would start another load. */
+    private void damaged() {
+        problem = "the record at offset " + replay.next() + " is damaged and waits for its repair";
+        host.damage().met(replay.next());
+        loop.at(loop.now().ms() + REPAIR_WAIT_MS, this::readNext);
+    }
+
+    /** T2.22. */
+    private void unreadable(RuntimeException cause) {
+        problem = "the record at offset " + replay.next() + " cannot be read: " + cause.getMessage();
+        LOG.error(
+                "[{}] the transactions of this partition cannot be served, because {}. Upgrade this broker, or move"
+                        + " the leadership to a broker of a newer version",
+                host.name(),
+                problem);
+    }
+
+    @Override
+    public void diverges(int otherEpoch, long endOffset, long highWatermark, long logStart) {
+        throw new IllegalStateException("a read of the leader's own log does not diverge");
+    }
+
+    @Override
+    public void refused(ErrorCode error, long highWatermark, long logStart) {
+        if (!host.failed() && error != ErrorCode.NOT_LEADER_OR_FOLLOWER) {
+            damaged();
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.tidemark.broker.partition;
+
+import io.tidemark.broker.log.ProducerState;
+import io.tidemark.broker.transaction.Marker;
+import io.tidemark.broker.transaction.Participant;
+import io.tidemark.broker.transaction.ParticipantEffect;
+import io.tidemark.broker.transaction.ParticipantEvent;
+import io.tidemark.broker.transaction.Producer;
+import io.tidemark.broker.transaction.ProducerView;
+import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.model.metadata.ErrorCode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Runs the {@link Participant} of a partition that this broker leads, a new one in each leader epoch, and carries out
+ * its effects. Called on the partition loop only, from work of the partition.
+ */
+final class ParticipantHost {
+    private final OpenPartition partition;
+    private final BiConsumer<Marker, Consumer<ErrorCode>> ownMarkers;
+    private final Map<Long, Consumer<ErrorCode>> waiting = new HashMap<>(0);
+    private final EarliestTimer timer;
+
+    /** Null until the first transaction of a leader epoch. */
+    private Participant participant;
+
+    private int leaderEpoch;
+
+    /** @param ownMarkers writes a marker that the participant has decided on */
+    ParticipantHost(OpenPartition partition, BiConsumer<Marker, Consumer<ErrorCode>> ownMarkers) {
+        this.partition = partition;
+        this.ownMarkers = ownMarkers;
+        this.timer = new EarliestTimer(partition.loop(), () -> partition.work().run(this::tick));
+    }
+
+    /** Returns the participant of the current leader epoch. This broker must lead the partition. */
+    Participant participant() {
+        resignIfDeposed();
+        if (participant == null) {
+            leaderEpoch = partition.replica().state().leaderEpoch();
+            participant = new Participant(
+                    partition.loop().transactions().settings(),
+                    new TransactionPartition(partition.name().topic(), partition.id()),
+                    this::view);
+            partition.log().producers().forEachOpen((id, state) -> tell(new ParticipantEvent.FoundOpen(id)));
+        }
+        return participant;
+    }
+
+    private ProducerView view(long producerId) {
+        ProducerState state = partition.log().producers().get(producerId);
+        return new ProducerView(state.epoch(), state.openTransactionStart() >= 0, state.coordinatorEpoch());
+    }
+
+    /** Called after new metadata. A new leader asks about the transactions that are open in its log (T0.8). */
+    void review() {
+        resignIfDeposed();
+        if (partition.replica().leads()
+                && partition.log().producers().oldestOpenTransaction().isPresent()) {
+            participant();
+        }
+    }
+
+    private void resignIfDeposed() {
+        if (participant != null && !partition.leadsIn(leaderEpoch)) {
+            resign();
+        }
+    }
+
+    /** Fails all waiting batches. */
+    void resign() {
+        Participant former = participant;
+        participant = null;
+        timer.cancel();
+        if (former != null) {
+            former.step(partition.loop().now(), new ParticipantEvent.Resigned())
+                    .forEach(effect -> carryOut(former, effect));
+        }
+    }
+
+    /** Holds a batch until it is admitted or refused. {@code then} receives the outcome. */
+    void await(TransactionalWrite write, Producer producer, int firstSequence, Consumer<ErrorCode> then) {
+        long token = partition.loop().nextToken();
+        waiting.put(token, then);
+        tell(new ParticipantEvent.BatchWaits(
+                token, write.transactionalId(), producer, write.newClient(), firstSequence, write.deadlineMs()));
+    }
+
+    void tell(ParticipantEvent event) {
+        Participant told = participant();
+        List<ParticipantEffect> effects = told.step(partition.loop().now(), event);
+        timer.noLaterThan(told.nextDeadlineMs());
+        effects.forEach(effect -> carryOut(told, effect));
+    }
+
+    /** Passes an event on when its turn comes, unless the leader epoch of that participant has ended by then. */
+    void tellLater(Participant addressee, ParticipantEvent event) {
+        partition.work().run(() -> {
+            resignIfDeposed();
+            if (participant == addressee) {
+                tell(event);
+            }
+        });
+    }
+
+    private void tick() {
+        if (participant != null) {
+            tellLater(participant, new ParticipantEvent.Tick());
+        }
+    }
+
+    private void carryOut(Participant source, ParticipantEffect effect) {
+        if (effect instanceof ParticipantEffect.Released released) {
+            waiting.remove(released.token()).accept(released.error());
+        } else if (effect instanceof ParticipantEffect.Ask ask) {
+            partition
+                    .loop()
+                    .transactions()
+                    .ask(ask.request(), answer -> tellLater(source, new ParticipantEvent.Answered(ask, answer)));
+        } else if (effect instanceof ParticipantEffect.Abort abort) {
+            Producer producer = abort.marker().producer();
+            ownMarkers.accept(abort.marker(), error -> {
+                if (error == ErrorCode.NONE) {
+                    OpenPartition.LOG.warn(
+                            "[{}] aborted the open transaction of {}: its coordinator has ended it, but the marker is"
+                                    + " not in this log. If it was committed, its records in this partition are lost;"
+                                    + " look for an unclean election",
+                            partition.name(),
+                            producer);
+                }
+                tellLater(source, new ParticipantEvent.AbortEnded(producer.id()));
+            });
+        }
+    }
+}
