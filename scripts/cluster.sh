@@ -22,7 +22,8 @@
 #                     and no partition lacks a replica. Works without an active controller, and without any controller
 #   wait-healthy [--timeout S] [--json]  waits until the cluster is healthy, 60 s by default; otherwise like health
 #   why TOPIC PARTITION [--json]  asks the brokers about a partition: which requests are refused, what holds back its high
-#                     watermark, why a replica is not in the ISR, which change is pending. Needs no controller.
+#                     watermark and its last stable offset, why a replica is not in the ISR, which change is pending.
+#                     Needs no controller.
 #                     TOPIC-PARTITION works too
 #   start N [--new]   starts a node and waits until it is ready. --new is for a node that was added to the inventory or
 #                     has a new disk: formats its empty directory first, and makes a controller a member of the quorum

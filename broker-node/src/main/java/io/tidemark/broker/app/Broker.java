@@ -10,6 +10,7 @@ import io.tidemark.broker.disk.NativeLibraries;
 import io.tidemark.broker.group.GroupSettings;
 import io.tidemark.broker.group.Groups;
 import io.tidemark.broker.health.CleanerMetrics;
+import io.tidemark.broker.health.CoordinatorWatch;
 import io.tidemark.broker.health.DiskPressure;
 import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.log.DiskRoom;
@@ -209,7 +210,8 @@ public final class Broker {
                 failures::keepsRole,
                 server::connectionsByListener,
                 new DiskPressure(room, partitions),
-                new CleanerMetrics(partitions, node.path(), cleaner::msSinceLook, cleaner.scrubber()::bytesRead));
+                new CleanerMetrics(partitions, node.path(), cleaner::msSinceLook, cleaner.scrubber()::bytesRead),
+                new CoordinatorWatch(context, transactions));
         ApiDispatcher apis = ServedApis.all(
                 config, node, publisher, link, groups, context, transactions, partitions, fetches, threads.blocking());
         return BoundListeners.bind(server, config.listeners(), apis);

@@ -4,6 +4,7 @@ import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.health.BrokerMetrics;
 import io.tidemark.broker.health.CleanerMetrics;
 import io.tidemark.broker.health.ClockWatch;
+import io.tidemark.broker.health.CoordinatorWatch;
 import io.tidemark.broker.health.DiskPressure;
 import io.tidemark.broker.health.LagTrend;
 import io.tidemark.broker.health.LoopsAlive;
@@ -55,8 +56,6 @@ final class BrokerHealth {
     private static final long BEHIND_MS = 10_000;
     /** Shorter than the usual scrape timeout. */
     private static final long METRICS_PATIENCE_MS = 5_000;
-    /** The default of {@code transaction.max.timeout.ms}. */
-    private static final long TRANSACTION_TIMEOUT_MS = 900_000;
 
     private final BrokerConfig config;
     /** Null if there is no health port. */
@@ -123,7 +122,8 @@ final class BrokerHealth {
             Predicate<PartitionId> keepsRole,
             Supplier<Map<String, Integer>> connectionsByListener,
             DiskPressure disk,
-            CleanerMetrics cleaner) {
+            CleanerMetrics cleaner,
+            CoordinatorWatch coordinators) {
         if (server == null) {
             return;
         }
@@ -132,9 +132,9 @@ final class BrokerHealth {
                 brokerEpoch.getAsLong(),
                 metadata.behindMs(image.get().index(), MonoClock.SYSTEM.now().ms()));
         connections = connectionsByListener;
-        server.add(WhyPage.PATH, new WhyPage(config.nodeId(), image, partitions, departures, machine));
+        server.add(WhyPage.PATH, new WhyPage(config.nodeId(), image, partitions, departures, machine, coordinators));
         server.add(NodeFacts.PATH, new NodePage(config.directory(), image, partitions));
-        server.add(new BrokerMetrics(partitions, fetches, METRICS_PATIENCE_MS, TRANSACTION_TIMEOUT_MS));
+        server.add(new BrokerMetrics(partitions, fetches, METRICS_PATIENCE_MS, config.transactions().maxTimeoutMs()));
         server.add("/livez", new LoopsAlive(partitions));
         server.add("/problems", new ProblemsPage(config.nodeId(), image, partitions, keepsRole));
         server.add(
@@ -147,7 +147,8 @@ final class BrokerHealth {
                         session,
                         trend,
                         clocks,
-                        machine));
+                        machine,
+                        coordinators::warnings));
         server.add(disk);
         server.add(cleaner);
         server.ready(() -> readiness(image.get(), brokerEpoch.getAsLong(), lease, MonoClock.SYSTEM.now()));

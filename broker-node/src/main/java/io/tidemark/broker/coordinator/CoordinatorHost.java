@@ -1,6 +1,7 @@
 package io.tidemark.broker.coordinator;
 
 import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.partition.EarliestTimer;
 import io.tidemark.broker.partition.MarkListener;
@@ -105,6 +106,10 @@ public final class CoordinatorHost implements MarkListener {
             return ErrorCode.NOT_COORDINATOR;
         }
         return coordinator == null || !coordinator.isLoaded() ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NONE;
+    }
+
+    public LogName name() {
+        return partition.name();
     }
 
     /** The reason why the load makes no progress; null if it does, or has ended. */

@@ -60,7 +60,7 @@ public record TransactionContext(
     }
 
     /** T0.7: the partition whose leader coordinates a producer id; null if the topic does not exist. */
-    PartitionState partitionOf(long producerId) {
+    public PartitionState partitionOf(long producerId) {
         return partitionAt(producerId);
     }
 

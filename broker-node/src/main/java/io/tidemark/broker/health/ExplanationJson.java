@@ -25,6 +25,7 @@ final class ExplanationJson {
         root.put("paused", standing.paused());
         root.put("lacksRoom", standing.lacksRoom());
         root.put("compaction", CompactionText.json(standing.compaction()));
+        root.put("stableOffsetHold", standing.unstable() == null ? null : standing.unstable().json());
         root.put("scrub", ScrubText.json(standing.scrub()));
         root.put(
                 "heldBy",

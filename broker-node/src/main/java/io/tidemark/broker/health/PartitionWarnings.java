@@ -19,6 +19,7 @@ final class PartitionWarnings {
     private final List<String> pending = new ArrayList<>();
     private final List<String> behind = new ArrayList<>();
     private final List<String> slow = new ArrayList<>();
+    private final List<String> transactions = new ArrayList<>();
 
     /** @param lagLimitMs time after which a member that is behind leaves the ISR, ms */
     PartitionWarnings(long lagLimitMs) {
@@ -43,14 +44,19 @@ final class PartitionWarnings {
         }
     }
 
+    void transactions(List<String> warnings) {
+        transactions.addAll(warnings);
+    }
+
     void addAll(PartitionWarnings other) {
         frozen.addAll(other.frozen);
         pending.addAll(other.pending);
         behind.addAll(other.behind);
         slow.addAll(other.slow);
+        transactions.addAll(other.transactions);
     }
 
     List<List<String>> kinds() {
-        return List.of(frozen, pending, behind, slow);
+        return List.of(frozen, pending, behind, slow, transactions);
     }
 }

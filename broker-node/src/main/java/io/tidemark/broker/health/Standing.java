@@ -24,7 +24,8 @@ record Standing(
         boolean lacksRoom,
         TimestampLookup.Found heldBy,
         CompactionStatus compaction,
-        LogScrub.Status scrub) {
+        LogScrub.Status scrub,
+        StableOffsetHold unstable) {
     /** Called on the partition loop only. */
     static Standing of(PartitionHost host, MonoTime now) {
         return new Standing(
@@ -34,7 +35,8 @@ record Standing(
                 host.lacksRoom(),
                 host.log() == null ? null : host.log().heldBy().orElse(null),
                 host.compaction().wanted() ? host.compaction().status() : null,
-                host.scrub().status());
+                host.scrub().status(),
+                StableOffsetHold.of(host));
     }
 
     /** The state in one word. */

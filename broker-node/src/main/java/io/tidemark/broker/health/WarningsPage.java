@@ -6,12 +6,14 @@ import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.replica.Explanation;
+import io.tidemark.broker.transaction.Answer;
 import io.tidemark.node.DiskSpace;
 import io.tidemark.node.Page;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** {@code /warnings}: conditions that may become a problem on this broker, one line each. Empty if there are none. */
 public final class WarningsPage implements Page {
@@ -30,8 +32,12 @@ public final class WarningsPage implements Page {
     private final LagTrend trend;
     private final ClockWatch clocks;
     private final SlowMachine machine;
+    private final Function<PartitionLoop, List<String>> transactions;
 
-    /** @param lagLimitMs {@code replica.lag.time.max.ms} */
+    /**
+     * @param lagLimitMs {@code replica.lag.time.max.ms}
+     * @param transactions see {@link CoordinatorWatch#warnings}
+     */
     public WarningsPage(
             Partitions partitions,
             Path directory,
@@ -40,7 +46,9 @@ public final class WarningsPage implements Page {
             SessionWatch session,
             LagTrend trend,
             ClockWatch clocks,
-            SlowMachine machine) {
+            SlowMachine machine,
+            Function<PartitionLoop, List<String>> transactions) {
+        this.transactions = transactions;
         this.machine = machine;
         this.partitions = partitions;
         this.directory = directory;
@@ -87,6 +95,7 @@ public final class WarningsPage implements Page {
                 found.leader(host.name().toString(), why);
             }
         }
+        found.transactions(transactions.apply(loop));
         return found;
     }
 

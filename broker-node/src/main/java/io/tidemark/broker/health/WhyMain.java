@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
         name = "why",
         mixinStandardHelpOptions = true,
         description =
-                "Asks every broker about a partition: what holds back its high watermark, why a replica is not in the"
-                        + " ISR, which change is pending, and which was refused.",
+                "Asks every broker about a partition: what holds back its high watermark and its last stable offset, why a"
+                        + " replica is not in the ISR, which change is pending, and which was refused.",
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the leader answered", "1:no leader answered", "2:usage"})
 public final class WhyMain implements Callable<Integer> {

@@ -4,6 +4,8 @@ import io.tidemark.broker.loop.OnLoops;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.transaction.Answer;
+import io.tidemark.broker.transaction.TransactionPartition;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.Absences;
 import io.tidemark.model.metadata.ClusterImage;
@@ -32,6 +34,7 @@ public final class WhyPage implements Page {
     private final Partitions partitions;
     private final Departures departures;
     private final SlowMachine machine;
+    private final CoordinatorWatch coordinators;
 
     /** @param departures as far as this broker has received the entries about them */
     public WhyPage(
@@ -39,7 +42,9 @@ public final class WhyPage implements Page {
             Supplier<ClusterImage> image,
             Partitions partitions,
             Departures departures,
-            SlowMachine machine) {
+            SlowMachine machine,
+            CoordinatorWatch coordinators) {
+        this.coordinators = coordinators;
         this.machine = machine;
         this.brokerId = brokerId;
         this.image = image;
@@ -67,24 +72,39 @@ public final class WhyPage implements Page {
                     .with(ROLE, "unknown");
         }
         Standing standing = standing(state.id());
-        if (standing == null) {
-            return (json
-                            ? Answer.json(200, ExplanationJson.notHosted(topic, partition, brokerId, state))
-                            : Answer.text(
-                                    200,
-                                    name + " on broker " + brokerId + ": no replica here; " + PartitionText.of(state)
-                                            + "\n"))
-                    .with(ROLE, "none");
-        }
-        Absences absences = departures.in(cluster);
+        List<CoordinatedTransaction> coordinated =
+                coordinators.with(new TransactionPartition(topic, state.id()), PATIENCE_MS);
+        String role = standing == null ? "none" : standing.role();
         if (json) {
-            Map<String, Object> facts = ExplanationJson.of(topic, partition, brokerId, standing, absences);
-            facts.put("slowBy", machine.warnings());
-            return Answer.json(200, facts).with(ROLE, standing.role());
+            Map<String, Object> facts = facts(topic, state, standing, departures.in(cluster));
+            facts.put("coordinates", coordinated.stream().map(CoordinatedTransaction::json).toList());
+            return Answer.json(200, facts).with(ROLE, role);
+        }
+        StringBuilder text = new StringBuilder(words(name, state, standing, departures.in(cluster)));
+        coordinated.forEach(one -> text.append("  as coordinator: ").append(one.words()).append('\n'));
+        return Answer.text(200, text.toString()).with(ROLE, role);
+    }
+
+    private Map<String, Object> facts(String topic, PartitionState state, Standing standing, Absences absences) {
+        int partition = state.id().partition();
+        if (standing == null) {
+            return ExplanationJson.notHosted(topic, partition, brokerId, state);
+        }
+        Map<String, Object> facts = ExplanationJson.of(topic, partition, brokerId, standing, absences);
+        facts.put("slowBy", machine.warnings());
+        return facts;
+    }
+
+    private String words(String name, PartitionState state, Standing standing, Absences absences) {
+        if (standing == null) {
+            return name + " on broker " + brokerId + ": no replica here; " + PartitionText.of(state) + "\n";
         }
         StringBuilder text = new StringBuilder(ExplanationText.of(name, brokerId, standing, absences));
+        if (standing.unstable() != null) {
+            text.append("  ").append(coordinators.words(standing.unstable())).append('\n');
+        }
         machine.warnings().forEach(line -> text.append("  ").append(line).append('\n'));
-        return Answer.text(200, text.toString()).with(ROLE, standing.role());
+        return text.toString();
     }
 
     /** Returns null if this broker has no replica of the partition. */

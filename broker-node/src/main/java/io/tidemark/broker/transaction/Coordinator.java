@@ -348,6 +348,11 @@ public final class Coordinator {
         return row == null ? null : row.record();
     }
 
+    /** Passes the last record of each open or ending transaction to {@code each}. */
+    public void forEachActive(Consumer<StateRecord> each) {
+        table.activeRows().forEach(row -> each.accept(row.record()));
+    }
+
     /** Passes the last record of each transactional id to {@code each}. */
     public void forEach(Consumer<StateRecord> each) {
         table.rows().forEach(row -> each.accept(row.record()));

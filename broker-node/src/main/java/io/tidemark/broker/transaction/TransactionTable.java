@@ -55,6 +55,10 @@ final class TransactionTable {
         return activeByProducer.get(producerId);
     }
 
+    Collection<Row> activeRows() {
+        return activeByProducer.values();
+    }
+
     Collection<Row> rows() {
         return byId.values();
     }

@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tidemark.broker.health.WhyMain;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -112,6 +118,15 @@ class TransactionsTest {
                     .untilAsserted(() -> assertThat(clients.read(topic)).containsExactly(values));
         }
 
+        private String why(String topic, int... brokers) {
+            String addresses = IntStream.of(brokers)
+                    .mapToObj(id -> id + "@127.0.0.1:" + cluster.healthPort(id))
+                    .collect(Collectors.joining(","));
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            WhyMain.run(new PrintStream(out, true, StandardCharsets.UTF_8), "--brokers", addresses, topic, "0");
+            return out.toString(StandardCharsets.UTF_8);
+        }
+
         private void restart(int broker) {
             cluster.start(broker);
             cluster.image().topics().values().forEach(topic -> topic.partitions()
@@ -144,6 +159,14 @@ class TransactionsTest {
             quick.commitTransaction();
 
             awaitRead("held", "quick");
+            TransactionDescription open = clients.describe("slow");
+            String producer = "producer " + open.producerId() + " epoch 0";
+            assertThat(why("held", 1, 2, 3))
+                    .as("T0.15")
+                    .contains("the last stable offset is 0, and read_committed consumers wait there for the transaction of "
+                            + producer + ", open since offset 0")
+                    .contains("its coordinator is broker " + open.coordinatorId())
+                    .contains("as coordinator: transactional id slow (" + producer + ") is Ongoing");
             slow.commitTransaction();
 
             awaitRead("held", "slow", "quick", "quick");
@@ -251,6 +274,8 @@ class TransactionsTest {
 
             producer.commitTransaction();
             TransactionDescription waiting = clients.describe("leaderless");
+            await().untilAsserted(() -> assertThat(why("alone", waiting.coordinatorId()))
+                    .containsPattern("transactional id leaderless .* is PrepareCommit, .* for alone-0 \\(no leader\\)"));
             restart(away);
             begin(producer, "alone", 1, "aborted");
             producer.abortTransaction();

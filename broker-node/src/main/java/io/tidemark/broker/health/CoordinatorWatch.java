@@ -1,0 +1,80 @@
+package io.tidemark.broker.health;
+
+import io.tidemark.broker.coordinator.CoordinatorHost;
+import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.Transactions;
+import io.tidemark.broker.loop.OnLoops;
+import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.transaction.MissingMarker;
+import io.tidemark.broker.transaction.Transaction;
+import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.model.metadata.ErrorCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/** Asks the transaction coordinators of this broker about their open and ending transactions (T0.15). */
+public final class CoordinatorWatch {
+    /** Markers are written within milliseconds, and within a few seconds after a failure. */
+    private static final long SLOW_END_MS = 5_000;
+
+    private static final int MOST_FOR_A_PARTITION = 5;
+
+    private final TransactionContext context;
+    private final Transactions transactions;
+
+    public CoordinatorWatch(TransactionContext context, Transactions transactions) {
+        this.context = context;
+        this.transactions = transactions;
+    }
+
+    /** Returns the oldest transactions that have this partition. Blocks; must not be called on a loop. */
+    List<CoordinatedTransaction> with(TransactionPartition partition, long patienceMs) {
+        return OnLoops.askThoseThatTurn(
+                        context.partitions().loops(),
+                        loop -> active(loop, transaction -> transaction.partitions().contains(partition)),
+                        patienceMs)
+                .stream()
+                .filter(Objects::nonNull)
+                .flatMap(List::stream)
+                .sorted(Comparator.comparingLong(CoordinatedTransaction::ageMs).reversed())
+                .limit(MOST_FOR_A_PARTITION)
+                .toList();
+    }
+
+    String words(StableOffsetHold hold) {
+        return hold.words(context::partitionOf, context.wallClock().getAsLong());
+    }
+
+    /** Returns the warnings about the coordinators of a loop. Called on that loop only. */
+    public List<String> warnings(PartitionLoop loop) {
+        List<String> lines = new ArrayList<>();
+        for (CoordinatorHost host : transactions.on(loop)) {
+            if (host.loadProblem() != null) {
+                lines.add(host.name() + ": its transactions are not served: " + host.loadProblem());
+            }
+        }
+        active(loop, transaction -> transaction.state().ending()).stream()
+                .filter(ending -> ending.endingForMs() > SLOW_END_MS)
+                .forEach(ending -> lines.add(ending.words()));
+        return lines;
+    }
+
+    private List<CoordinatedTransaction> active(PartitionLoop loop, Predicate<Transaction> wanted) {
+        long nowMs = context.wallClock().getAsLong();
+        List<CoordinatedTransaction> found = new ArrayList<>();
+        for (CoordinatorHost host : transactions.on(loop)) {
+            if (host.unavailable() == ErrorCode.NONE) {
+                host.coordinator().forEachActive(record -> {
+                    if (wanted.test(record.transaction())) {
+                        List<MissingMarker> missing = host.coordinator().missingMarkers(record.id());
+                        found.add(new CoordinatedTransaction(record.id(), record.transaction(), missing, nowMs));
+                    }
+                });
+            }
+        }
+        return found;
+    }
+}
