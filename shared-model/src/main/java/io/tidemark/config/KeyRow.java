@@ -37,6 +37,11 @@ final class KeyRow {
         return new KeyRow(name, Key.Type.INT, String.valueOf(standard), new Key.Range(min, max), List.of());
     }
 
+    /** An integer that Kafka describes as a short. */
+    static KeyRow small(String name, int standard, int min) {
+        return new KeyRow(name, Key.Type.SHORT, String.valueOf(standard), new Key.Range(min, Short.MAX_VALUE), List.of());
+    }
+
     /** A key without a default in the table. */
     static KeyRow number(String name, long min, long max) {
         return new KeyRow(name, Key.Type.LONG, null, new Key.Range(min, max), List.of());

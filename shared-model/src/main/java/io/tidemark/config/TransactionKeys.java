@@ -2,6 +2,7 @@ package io.tidemark.config;
 
 import static io.tidemark.config.KeyRow.flag;
 import static io.tidemark.config.KeyRow.integer;
+import static io.tidemark.config.KeyRow.small;
 
 import java.util.List;
 
@@ -31,7 +32,7 @@ final class TransactionKeys {
                 flag("transaction.two.phase.commit.enable", false).says("Two-phase commit; true is refused."),
                 integer("transaction.state.log.num.partitions", 50, 1, MAX_INT)
                         .says("Partitions of __transaction_state, when it is created."),
-                integer("transaction.state.log.replication.factor", 3, 1, Short.MAX_VALUE)
+                small("transaction.state.log.replication.factor", 3, 1)
                         .says("Replicas of __transaction_state, which is created only with this many live brokers."),
                 integer("transaction.state.log.min.isr", 2, 1, MAX_INT)
                         .says("The min.insync.replicas of __transaction_state, when it is created."),

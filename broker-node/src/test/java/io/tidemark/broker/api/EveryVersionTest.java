@@ -407,7 +407,7 @@ class EveryVersionTest {
         assertThat(versions.apiVersion(ApiKeys.INIT_PRODUCER_ID.id).maxVersion())
                 .isEqualTo((short) 5);
         assertThat(versions.data().finalizedFeatures().stream().map(feature -> feature.name()))
-                .containsExactlyInAnyOrder("eligible.leader.replicas.version", "group.version");
+                .containsExactlyInAnyOrder("eligible.leader.replicas.version", "group.version", "transaction.version");
     }
 
     @Test
@@ -825,6 +825,6 @@ class EveryVersionTest {
         assertThat(bumped.data().producerEpoch()).isEqualTo((short) 0);
         InitProducerIdResponse transactional = (InitProducerIdResponse)
                 answer(ApiKeys.INIT_PRODUCER_ID, (short) 5, new InitProducerIdRequestData().setTransactionalId("tx"));
-        assertThat(transactional.error()).isEqualTo(Errors.UNSUPPORTED_VERSION);
+        assertThat(transactional.error()).isEqualTo(Errors.NOT_COORDINATOR);
     }
 }

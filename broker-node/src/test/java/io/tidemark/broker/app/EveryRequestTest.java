@@ -10,9 +10,10 @@ import static org.apache.kafka.common.protocol.Errors.INVALID_PARTITIONS;
 import static org.apache.kafka.common.protocol.Errors.INVALID_REPLICA_ASSIGNMENT;
 import static org.apache.kafka.common.protocol.Errors.INVALID_REQUEST;
 import static org.apache.kafka.common.protocol.Errors.INVALID_SESSION_TIMEOUT;
-import static org.apache.kafka.common.protocol.Errors.INVALID_TXN_STATE;
 import static org.apache.kafka.common.protocol.Errors.INVALID_UPDATE_VERSION;
 import static org.apache.kafka.common.protocol.Errors.NONE;
+import static org.apache.kafka.common.protocol.Errors.NOT_COORDINATOR;
+import static org.apache.kafka.common.protocol.Errors.INVALID_RECORD;
 import static org.apache.kafka.common.protocol.Errors.NOT_LEADER_OR_FOLLOWER;
 import static org.apache.kafka.common.protocol.Errors.OFFSET_OUT_OF_RANGE;
 import static org.apache.kafka.common.protocol.Errors.REBOOTSTRAP_REQUIRED;
@@ -71,7 +72,7 @@ class EveryRequestTest {
     private record Right(Set<Errors> empty, Set<Errors> filled) {}
 
     private static final Map<ApiKeys, Right> RIGHT = Map.ofEntries(
-            right(ApiKeys.PRODUCE, Set.of(), Set.of(INVALID_TXN_STATE)),
+            right(ApiKeys.PRODUCE, Set.of(), Set.of(INVALID_RECORD, UNKNOWN_TOPIC_ID)),
             // Older versions read it as a fetch of a follower with that id, newer ones as one of a consumer with an
             // unknown topic id.
             right(ApiKeys.FETCH, Set.of(NONE), Set.of(NONE, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST)),
@@ -98,7 +99,14 @@ class EveryRequestTest {
             right(ApiKeys.CONSUMER_GROUP_HEARTBEAT, Set.of(INVALID_REQUEST), Set.of(UNSUPPORTED_ASSIGNOR)),
             right(ApiKeys.CONSUMER_GROUP_DESCRIBE, Set.of(), Set.of(GROUP_ID_NOT_FOUND)),
             right(ApiKeys.DELETE_RECORDS, Set.of(), Set.of(OFFSET_OUT_OF_RANGE)),
-            right(ApiKeys.INIT_PRODUCER_ID, Set.of(INVALID_REQUEST), Set.of(UNSUPPORTED_VERSION)),
+            // No client has asked for a transaction coordinator, so there is none.
+            right(ApiKeys.INIT_PRODUCER_ID, Set.of(INVALID_REQUEST), Set.of(NOT_COORDINATOR)),
+            right(ApiKeys.ADD_PARTITIONS_TO_TXN, Set.of(NONE), Set.of(NONE, NOT_COORDINATOR)),
+            right(ApiKeys.ADD_OFFSETS_TO_TXN, Set.of(INVALID_REQUEST), Set.of(NOT_COORDINATOR)),
+            right(ApiKeys.END_TXN, Set.of(INVALID_REQUEST), Set.of(NOT_COORDINATOR)),
+            right(ApiKeys.WRITE_TXN_MARKERS, Set.of(), Set.of(NONE)),
+            right(ApiKeys.DESCRIBE_TRANSACTIONS, Set.of(), Set.of(NOT_COORDINATOR)),
+            right(ApiKeys.LIST_TRANSACTIONS, Set.of(NONE), Set.of(NONE)),
             right(ApiKeys.DESCRIBE_ACLS, Set.of(), Set.of(SECURITY_DISABLED)),
             right(ApiKeys.CREATE_ACLS, Set.of(), Set.of(SECURITY_DISABLED)),
             right(ApiKeys.DELETE_ACLS, Set.of(), Set.of(SECURITY_DISABLED)),

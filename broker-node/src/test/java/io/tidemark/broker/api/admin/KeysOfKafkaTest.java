@@ -31,6 +31,7 @@ class KeysOfKafkaTest {
             "broker.warm.up.max.ms",
             "log.flush.interval.bytes",
             "quorum.rpc",
+            "transaction.version",
             "unclean.recovery.strategy",
             // Kafka has these keys, but lists them only if they are set.
             "follower.replication.throttled.rate",
@@ -45,7 +46,8 @@ class KeysOfKafkaTest {
             "group.coordinator.cached.buffer.max.bytes", "the coordinator is given its configuration when it starts",
             "listener.security.protocol.map", "listeners are opened when the broker starts",
             "listeners", "listeners are opened when the broker starts",
-            "num.network.threads", "each loop owns its partitions from the start on");
+            "num.network.threads", "each loop owns its partitions from the start on",
+            "transaction.partition.verification.enable", "the verification cannot be turned off");
 
     private static final Map<String, String> OTHER_DEFAULTS = Map.of(
             "broker.heartbeat.interval.ms", "a failed broker is replaced sooner",

@@ -42,6 +42,7 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
@@ -155,6 +156,16 @@ class GroupApisTest {
                                 .setGroupId("g")
                                 .setMembers(List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId("m")));
             case OFFSET_COMMIT -> commit(version);
+            case TXN_OFFSET_COMMIT ->
+                new TxnOffsetCommitRequestData()
+                        .setTransactionalId("tx")
+                        .setGroupId("g")
+                        .setTopics(commit(version < 6 ? (short) 9 : (short) 10).topics().stream()
+                                .map(topic -> new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
+                                        .setName(topic.name())
+                                        .setTopicId(topic.topicId())
+                                        .setPartitions(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition())))
+                                .toList());
             case OFFSET_FETCH -> fetch(version);
             case OFFSET_DELETE -> new OffsetDeleteRequestData().setGroupId("g");
             case CONSUMER_GROUP_HEARTBEAT ->
@@ -272,7 +283,7 @@ class GroupApisTest {
             assertThat(found.host()).isEqualTo("one");
             assertThat(found.port()).isEqualTo(1001);
         }
-        assertThat(findCoordinator((short) 6, (byte) 1).errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+        assertThat(findCoordinator((short) 6, (byte) 1).errorCode()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
         assertThat(findCoordinator((short) 6, (byte) 7).errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
     }
 
