@@ -54,7 +54,7 @@ public final class ProduceHandler implements ApiHandler {
         long deadlineMs =
                 home.refreshTime().plus(Math.max(0, request.timeout())).ms();
         home.tally().add(Counted.PRODUCE_REQUESTS, 1);
-        Pending pending = new Pending(call, request, home);
+        Pending pending = new Pending(call, request, home, image);
         TopicLookup names = new TopicLookup(image.get());
         Errors refusal = refusal(request);
         for (ProduceRequestData.TopicProduceData topicData : request.data().topicData()) {
@@ -147,11 +147,14 @@ public final class ProduceHandler implements ApiHandler {
         private final PartitionLoop home;
         private final ProduceResponseData response = new ProduceResponseData();
         private final Gather gather;
+        private final Supplier<ClusterImage> image;
+        private boolean misdirected;
 
-        private Pending(Call call, ProduceRequest request, PartitionLoop home) {
+        private Pending(Call call, ProduceRequest request, PartitionLoop home, Supplier<ClusterImage> image) {
             this.call = call;
             this.request = request;
             this.home = home;
+            this.image = image;
             this.gather = new Gather(home, this::answer);
         }
 
@@ -178,6 +181,7 @@ public final class ProduceHandler implements ApiHandler {
             home.tally().add(Counted.FAILED_PRODUCES, 1);
             boolean known = error != Errors.TRANSACTION_ABORTABLE || request.version() >= ABORTABLE_VERSION;
             row.setErrorCode((known ? error : Errors.INVALID_TXN_STATE).code()).setErrorMessage(message);
+            misdirected |= error == Errors.NOT_LEADER_OR_FOLLOWER;
         }
 
         /** Enters the outcome of a batch in its row. */
@@ -231,6 +235,9 @@ public final class ProduceHandler implements ApiHandler {
 
         private void answer() {
             if (request.acks() != 0) {
+                if (misdirected) {
+                    LeaderHints.add(response, request.version(), image.get(), call.listenerName());
+                }
                 call.respond(new ProduceResponse(response));
                 return;
             }
