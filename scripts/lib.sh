@@ -125,6 +125,8 @@ jvm_options() {
   done
   # Netty's leak detector records the stack of one buffer in a hundred. Only the tests turn it on.
   JVM_OPTIONS+=(-Dio.netty.leakDetection.level=disabled -Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled)
+  # Netty's first buffer would start the flight recorder's classes, which blocks an event loop for half a second.
+  JVM_OPTIONS+=(-Dio.netty.jfr.enabled=false)
   # After an OutOfMemoryError some threads may be dead, so the node must end completely.
   JVM_OPTIONS+=(-XX:+ExitOnOutOfMemoryError)
   if [[ $JAVA_MAJOR -ge 22 ]]; then
