@@ -28,6 +28,7 @@ public final class BrokerMain {
         try {
             BrokerConfig config = BrokerConfig.load(Path.of(arguments[0]));
             NodeDirectory node = NodeDirectory.open(config.directory(), config.nodeId());
+            DataPathClasses.load();
             Broker broker = new Broker(config, node, config.rpc(), BrokerMain::halt);
             Runtime.getRuntime()
                     .addShutdownHook(new Thread(

@@ -45,6 +45,7 @@ public final class StandaloneMain {
                 health.warnings(
                         () -> DiskSpace.warning(metadata.path()).stream().toList());
             }
+            DataPathClasses.load();
             ControllerNode controller = ControllerNode.start(
                     controllerConfig,
                     metadata,

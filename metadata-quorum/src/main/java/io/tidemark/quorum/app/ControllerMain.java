@@ -2,8 +2,10 @@ package io.tidemark.quorum.app;
 
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.ControllerConfig;
+import io.tidemark.model.PartitionId;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DiskReserve;
+import io.tidemark.node.EarlyClasses;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.node.ProcessStart;
@@ -53,6 +55,9 @@ public final class ControllerMain {
     private static void run(Path file) throws IOException, InterruptedException {
         ControllerConfig config = ControllerConfig.load(file);
         NodeDirectory directory = NodeDirectory.open(config.directory(), config.nodeId());
+        // Producers wait for the first leader change, which would load these classes.
+        EarlyClasses.load(PartitionId.class, "io.tidemark.model.");
+        EarlyClasses.load(ControllerMain.class, "io.tidemark.quorum.core.", "io.tidemark.quorum.ratis.");
         ControllerNode node;
         try {
             node = ControllerNode.start(config, directory, FatalHandler.halt(FAILED));
