@@ -22,20 +22,23 @@ import org.slf4j.LoggerFactory;
 record WarmUp(int brokerId, Partitions partitions, Supplier<ClusterImage> image, BooleanSupplier stopping) {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final long LOOK_MS = 100;
-    private static final long IDLE_MS = 700;
+    private static final long PATIENCE_MS = 700;
+
+    /** Idleness is counted in looks and not in time: a loop that runs its code for the first time answers late. */
+    private static final int IDLE_LOOKS = 7;
 
     /** Blocks for {@code longestMs} at most. Returns earlier if no records arrive, or if a partition needs this broker. */
     void run(long longestMs) throws InterruptedException {
         MonoTime start = MonoClock.SYSTEM.now();
         MonoTime now = start;
-        MonoTime arrived = start;
+        int idleLooks = 0;
         long bytes = 0;
-        while (now.since(start) < longestMs && now.since(arrived) < IDLE_MS && !stopping.getAsBoolean() && !needed()) {
+        while (now.since(start) < longestMs && idleLooks < IDLE_LOOKS && !stopping.getAsBoolean() && !needed()) {
             TimeUnit.MILLISECONDS.sleep(LOOK_MS);
             long before = bytes;
             bytes = fetchedBytes();
             now = MonoClock.SYSTEM.now();
-            arrived = bytes == before ? arrived : now;
+            idleLooks = bytes == before ? idleLooks + 1 : 0;
         }
         if (bytes > 0) {
             LOG.info("replicated for {} ms before asking to be unfenced (broker.warm.up.max.ms)", now.since(start));
@@ -50,7 +53,7 @@ record WarmUp(int brokerId, Partitions partitions, Supplier<ClusterImage> image,
     }
 
     private long fetchedBytes() {
-        return OnLoops.askThoseThatTurn(partitions.loops(), PartitionLoop::fetchedFrom, IDLE_MS).stream()
+        return OnLoops.askThoseThatTurn(partitions.loops(), PartitionLoop::fetchedFrom, PATIENCE_MS).stream()
                 .filter(Objects::nonNull)
                 .flatMap(List::stream)
                 .mapToLong(FetchedFrom::bytes)
