@@ -51,7 +51,7 @@ final class SlowReplicas {
     /** True if the ISR can do without this replica, which need not be a member. */
     boolean dispensable(int replica, PartitionState partition, Map<Integer, BrokerView> brokers) {
         List<Integer> others = others(replica, partition);
-        int fewest = Math.max(2, partition.minIsr());
+        int fewest = partition.smallestVoluntaryIsr();
         Slow slow = known.get(replica);
         boolean fallen = slow != null && others.size() == fewest && fewest < slow.others;
         BrokerView own = brokers.get(replica);

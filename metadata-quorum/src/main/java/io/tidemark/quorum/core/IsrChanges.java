@@ -165,7 +165,7 @@ final class IsrChanges {
         List<Integer> others = ids(proposal).stream()
                 .filter(id -> id != state.leader() && isThere(state, id))
                 .toList();
-        return others.size() < Math.max(2, state.minIsr()) ? PartitionState.NO_LEADER : others.get(0);
+        return others.size() < state.smallestVoluntaryIsr() ? PartitionState.NO_LEADER : others.get(0);
     }
 
     private boolean isThere(PartitionState state, int id) {

@@ -85,6 +85,11 @@ public record PartitionState(
         return replicas.size() - removing.size();
     }
 
+    /** The smallest ISR that a replica may leave behind by choice: the min ISR, and never a single copy (B24, B25). */
+    public int smallestVoluntaryIsr() {
+        return Math.max(2, minIsr);
+    }
+
     public boolean underMinIsr() {
         return isr.size() < minIsr;
     }
