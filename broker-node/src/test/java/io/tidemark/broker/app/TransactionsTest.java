@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.health.WhyMain;
+import io.tidemark.config.QuorumVoter;
+import io.tidemark.node.HttpProbe;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -127,6 +129,11 @@ class TransactionsTest {
             return out.toString(StandardCharsets.UTF_8);
         }
 
+        private String warnings(int broker) throws InterruptedException {
+            List<QuorumVoter> node = QuorumVoter.parseList(broker + "@127.0.0.1:" + cluster.healthPort(broker));
+            return HttpProbe.ask(node, "/warnings").get(0).body();
+        }
+
         private void restart(int broker) {
             cluster.start(broker);
             cluster.image().topics().values().forEach(topic -> topic.partitions()
@@ -196,6 +203,22 @@ class TransactionsTest {
                 producer.sendOffsetsToTransaction(Map.of(input, new OffsetAndMetadata(3)), group);
                 producer.abortTransaction();
                 assertThat(consumer.committed(Set.of(input)).get(input).offset()).isEqualTo(2);
+            }
+        }
+
+        @Test
+        void tx19_offsetOfAnAbandonedTransactionBecomesStableAtItsTimeout() throws Exception {
+            clients.create(new NewTopic("abandoned", 1, (short) 3));
+            TopicPartition input = new TopicPartition("abandoned", 0);
+            KafkaProducer<String, String> producer = clients.producer("abandoned", 2_000);
+            try (KafkaConsumer<String, String> consumer = clients.consumer(Map.of("group.id", "abandoned"))) {
+                consumer.commitSync(Map.of(input, new OffsetAndMetadata(1)));
+                producer.beginTransaction();
+                producer.sendOffsetsToTransaction(Map.of(input, new OffsetAndMetadata(2)), consumer.groupMetadata());
+
+                assertThat(consumer.committed(Set.of(input)).get(input).offset()).isEqualTo(1);
+                assertThat(clients.describe("abandoned").state())
+                        .isIn(TransactionState.PREPARE_ABORT, TransactionState.COMPLETE_ABORT);
             }
         }
 
@@ -276,6 +299,12 @@ class TransactionsTest {
             TransactionDescription waiting = clients.describe("leaderless");
             await().untilAsserted(() -> assertThat(why("alone", waiting.coordinatorId()))
                     .containsPattern("transactional id leaderless .* is PrepareCommit, .* for alone-0 \\(no leader\\)"));
+            if (version == 2) {
+                // For one kind of client only, since the warning takes five seconds.
+                await().atMost(BrokerCluster.PATIENCE)
+                        .untilAsserted(() -> assertThat(warnings(waiting.coordinatorId()))
+                                .contains("transactional id leaderless", "alone-0 (no leader)"));
+            }
             restart(away);
             begin(producer, "alone", 1, "aborted");
             producer.abortTransaction();

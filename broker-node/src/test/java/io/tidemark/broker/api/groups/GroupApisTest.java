@@ -156,11 +156,13 @@ class GroupApisTest {
                                 .setGroupId("g")
                                 .setMembers(List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId("m")));
             case OFFSET_COMMIT -> commit(version);
+            // An unknown topic only: offsets of a known one would wait for the loop, which never turns here.
             case TXN_OFFSET_COMMIT ->
                 new TxnOffsetCommitRequestData()
                         .setTransactionalId("tx")
                         .setGroupId("g")
                         .setTopics(commit(version < 6 ? (short) 9 : (short) 10).topics().stream()
+                                .skip(1)
                                 .map(topic -> new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
                                         .setName(topic.name())
                                         .setTopicId(topic.topicId())
