@@ -31,7 +31,7 @@
 # explore: runs every order of events of a small cluster, breadth first, within bounds (docs/SIMULATION.md). Prints the
 # number of states, their depth, and whether some are left. If a promise is broken, prints the shortest way there as a
 # scenario, with exit status 1. With mutants: does this for the planted faults whose patches contain "explore:" and
-# bounds.
+# bounds. Bounds that begin with the word "transactions" explore transactions instead of replication.
 #
 #   --states N    maximum number of states (2000000)
 #   --bounds ...  see the class Bounds; bounds that are not named have their defaults

@@ -1,10 +1,10 @@
 package io.tidemark.broker.explore;
 
 /** Thrown if an invariant does not hold. */
-final class Breach extends RuntimeException {
+public final class Breach extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    Breach(String message) {
+    public Breach(String message) {
         super(message);
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.explore;
 
+import io.tidemark.broker.explore.transactions.TransactionExplorer;
 import io.tidemark.node.ProcessStart;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,9 @@ import java.util.concurrent.TimeUnit;
 /** Runs an exploration from the command line; see scripts/dev/sim.sh. */
 public final class ExploreMain {
     private static final long WORD_EVERY_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Bounds that begin with this word select the exploration of transactions. */
+    private static final String TRANSACTIONS = "transactions";
 
     private ExploreMain() {}
 
@@ -24,7 +28,11 @@ public final class ExploreMain {
                 throw new IllegalArgumentException("unknown option " + arguments[i]);
             }
         }
-        System.exit(run(Bounds.of(String.join(" ", words)), states) ? 0 : 1);
+        String bounds = String.join(" ", words);
+        boolean holds = bounds.startsWith(TRANSACTIONS)
+                ? TransactionExplorer.report(bounds.substring(TRANSACTIONS.length()).strip(), states)
+                : run(Bounds.of(bounds), states);
+        System.exit(holds ? 0 : 1);
     }
 
     private static boolean run(Bounds bounds, long states) {

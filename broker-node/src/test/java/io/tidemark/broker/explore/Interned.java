@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /** Gives equal values the same small number. */
-final class Interned<T> {
+public final class Interned<T> {
     private final Map<T, Integer> numbers = new HashMap<>();
     private final List<T> values = new ArrayList<>();
 
-    int of(T value) {
+    public int of(T value) {
         Integer known = numbers.putIfAbsent(value, values.size());
         if (known != null) {
             return known;
@@ -19,7 +19,7 @@ final class Interned<T> {
         return values.size() - 1;
     }
 
-    T get(int number) {
+    public T get(int number) {
         return values.get(number);
     }
 

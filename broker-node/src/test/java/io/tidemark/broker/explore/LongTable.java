@@ -1,8 +1,8 @@
 package io.tidemark.broker.explore;
 
 /** Maps long to int without boxing. Key 0 is stored separately, because 0 marks a free slot. */
-final class LongTable {
-    static final int ABSENT = -1;
+public final class LongTable {
+    public static final int ABSENT = -1;
 
     private long[] keys = new long[1 << 12];
     private int[] values = new int[1 << 12];
@@ -22,7 +22,7 @@ final class LongTable {
     }
 
     /** Returns the existing value, or {@link #ABSENT} if {@code value} was stored. */
-    int putIfAbsent(long key, int value) {
+    public int putIfAbsent(long key, int value) {
         if (key == 0) {
             int before = ofZero;
             if (before == ABSENT) {
@@ -67,7 +67,7 @@ final class LongTable {
     }
 
     /** Mixes the bits: every bit of the result depends on every bit of {@code key}. */
-    static long mix(long key) {
+    public static long mix(long key) {
         long z = key;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

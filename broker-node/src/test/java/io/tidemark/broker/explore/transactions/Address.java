@@ -1,0 +1,28 @@
+package io.tidemark.broker.explore.transactions;
+
+import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+
+/**
+ * Names a node.
+ *
+ * @param role 0 or 1 for the leader of that partition, {@link #COORDINATOR} or {@link #CLIENT}
+ * @param epoch the leader epoch, or the incarnation of a client
+ */
+record Address(int role, int epoch) {
+    static final int PARTITIONS = 2;
+    static final int COORDINATOR = 2;
+    static final int CLIENT = 3;
+
+    private static final TopicId TOPIC = new TopicId(1, 1);
+
+    static TransactionPartition partition(int number) {
+        return new TransactionPartition("t", new PartitionId(TOPIC, number));
+    }
+
+    @Override
+    public String toString() {
+        return (role == CLIENT ? "client" : role == COORDINATOR ? "coordinator" : "leader of t-" + role) + " #" + epoch;
+    }
+}
