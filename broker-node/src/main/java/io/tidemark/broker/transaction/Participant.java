@@ -133,11 +133,11 @@ public final class Participant {
         ProducerView known = log.apply(entry.producerId);
         while (!entry.batches.isEmpty()) {
             short epoch = entry.batches.peek().producer().epoch();
-            if (needNotWait(entry, epoch, known)) {
-                releaseFirst(entry, ErrorCode.NONE);
-            } else if (epoch < entry.registered) {
-                // A late batch must not hold up registered ones, which later batches would overtake.
+            if (epoch < Math.max(known.epoch(), entry.registered)) {
+                // T3.1. A late batch must not hold up registered ones, which later batches would overtake.
                 releaseFirst(entry, ErrorCode.INVALID_PRODUCER_EPOCH);
+            } else if (isRegistered(entry, epoch, known)) {
+                releaseFirst(entry, ErrorCode.NONE);
             } else {
                 break;
             }
@@ -153,11 +153,6 @@ public final class Participant {
             }
         }
         earliestMs = Math.min(earliestMs, entry.deadlineMs());
-    }
-
-    /** A batch with an old epoch need not wait, because the log refuses it (T3.1). */
-    private static boolean needNotWait(Entry entry, short epoch, ProducerView known) {
-        return epoch < known.epoch() || isRegistered(entry, epoch, known);
     }
 
     /** A batch must not join an open transaction of another epoch. */

@@ -222,6 +222,23 @@ class TransactionsTest {
             }
         }
 
+        @Test
+        void t5_3_offsetsOfAFencedProducerAreRefusedForGood() throws Exception {
+            clients.create(new NewTopic("zombie", 1, (short) 3));
+            Map<TopicPartition, OffsetAndMetadata> offsets =
+                    Map.of(new TopicPartition("zombie", 0), new OffsetAndMetadata(1));
+            KafkaProducer<String, String> old = clients.producer("zombie");
+            try (KafkaConsumer<String, String> consumer = clients.consumer(Map.of("group.id", "zombie"))) {
+                old.beginTransaction();
+                old.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
+
+                clients.producer("zombie");
+
+                assertThatThrownBy(() -> old.sendOffsetsToTransaction(offsets, consumer.groupMetadata()))
+                        .isInstanceOf(ProducerFencedException.class);
+            }
+        }
+
         private OffsetAndMetadata unstableOffset(String group, TopicPartition partition) throws Exception {
             return clients.admin()
                     .listConsumerGroupOffsets(group)

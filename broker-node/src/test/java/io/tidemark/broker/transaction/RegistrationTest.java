@@ -92,12 +92,11 @@ class RegistrationTest {
         assertThat(leader.released.values()).containsExactly(NONE);
     }
 
-    /** Released with NONE, the batch is checked again, and the log refuses its epoch. */
     @Test
     void t3_1_tx14_batchThatAMarkerHasFencedWaitsNoLonger() {
         long fenced = leader.batch(NEW, 5);
         leader.write(new Marker(epoch(6), ABORT, 0, NEW, 1));
-        assertThat(leader.released).containsExactly(entry(fenced, NONE));
+        assertThat(leader.released).containsExactly(entry(fenced, INVALID_PRODUCER_EPOCH));
         leader.answer(NONE);
         assertThat(leader.core.admits(epoch(5))).isFalse();
     }
