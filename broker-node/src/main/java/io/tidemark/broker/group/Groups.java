@@ -60,7 +60,7 @@ public final class Groups implements AutoCloseable {
     private final GroupMetadata metadata = new GroupMetadata();
     private final MetricsRegistry registry = new MetricsRegistry();
     private volatile GroupCoordinator coordinator;
-    private boolean closed;
+    private volatile boolean closed;
     /** The last published state of {@code __consumer_offsets}. Used on the thread that publishes the metadata only. */
     private TopicState offsets;
 
@@ -175,7 +175,7 @@ public final class Groups implements AutoCloseable {
                 .withTime(time)
                 .withTimer(new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator")))
                 .withLoader(new OffsetsLoader(partitions, settings.coordinator().offsetsLoadBufferSize()))
-                .withWriter(new OffsetsWriter(brokerId, partitions, topicDefaults, APPEND_PATIENCE_MS))
+                .withWriter(new OffsetsWriter(brokerId, partitions, topicDefaults, APPEND_PATIENCE_MS, () -> closed))
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(metrics))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(registry, metrics))
                 .withGroupConfigManager(configs.manager())

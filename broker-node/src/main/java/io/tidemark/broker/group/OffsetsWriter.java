@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -46,14 +47,17 @@ final class OffsetsWriter implements PartitionWriter {
     private final OffsetsPartitions partitions;
     private final TopicSettings defaults;
     private final long patienceMs;
+    private final BooleanSupplier closed;
     private final Map<Listener, Marks> listeners = new ConcurrentHashMap<>();
     /** By max.message.bytes, the only setting that the coordinator reads. */
     private final Map<Integer, LogConfig> configs = new ConcurrentHashMap<>();
 
     /**
-     * @param patienceMs how long an append waits for the partition to accept it, and then again for the write to finish
+     * @param patienceMs how long an append waits for the partition to accept it
+     * @param closed returns true once the broker shuts down
      */
-    OffsetsWriter(int brokerId, OffsetsPartitions partitions, TopicSettings defaults, long patienceMs) {
+    OffsetsWriter(int brokerId, OffsetsPartitions partitions, TopicSettings defaults, long patienceMs, BooleanSupplier closed) {
+        this.closed = closed;
         this.brokerId = brokerId;
         this.partitions = partitions;
         this.defaults = defaults;
@@ -127,7 +131,7 @@ final class OffsetsWriter implements PartitionWriter {
                     throw new org.apache.kafka.common.errors.TimeoutException(
                             tp + " did not accept a batch within " + patienceMs + " ms");
                 }
-                return batch.end().get(patienceMs, TimeUnit.MILLISECONDS);
+                return awaitWrite(batch);
             }
         } catch (ExecutionException e) {
             throw e.getCause() instanceof ApiException known ? known : new KafkaException(e.getCause());
@@ -137,6 +141,22 @@ final class OffsetsWriter implements PartitionWriter {
             Thread.currentThread().interrupt();
             batch.withdraw();
             throw new org.apache.kafka.common.errors.InterruptException(e);
+        }
+    }
+
+    /**
+     * Waits for a batch that the partition has accepted, however slow the disk is. The coordinator takes a failed append
+     * back, so its state would lack a marker that the log has. Only a shutdown ends the wait.
+     */
+    private long awaitWrite(CoordinatorBatch batch) throws InterruptedException, ExecutionException, TimeoutException {
+        while (true) {
+            try {
+                return batch.end().get(patienceMs, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                if (closed.getAsBoolean()) {
+                    throw e;
+                }
+            }
         }
     }
 
