@@ -60,11 +60,15 @@ final class LocalCoordinators {
 
     /** May be called on any thread; {@code then} runs on this one or on the coordinator's loop. */
     void submit(Request request, Consumer<Answer> then) {
-        if (!(request instanceof Request.Inquire) && !isValid(request.id())) {
+        if (!isValid(request)) {
             then.accept(Answer.undecided(ErrorCode.INVALID_REQUEST));
             return;
         }
         visit(context.partitionOf(request), host -> host.submit(request, then), () -> then.accept(ELSEWHERE));
+    }
+
+    static boolean isValid(Request request) {
+        return request instanceof Request.Inquire || isValid(request.id());
     }
 
     static boolean isValid(String id) {
@@ -84,6 +88,7 @@ final class LocalCoordinators {
         }
         PartitionLoop loop = context.partitions().loopOf(partition.id());
         loop.execute(() -> {
+            loop.refreshTime();
             CoordinatorHost host = loops.get(loop.index()).hosts().get(partition.id());
             if (host == null) {
                 missing.run();

@@ -67,7 +67,10 @@ final class LoopLinks implements TransactionLinks {
     @Override
     public void ask(Request request, Consumer<Answer> then) {
         PartitionState partition = context.partitionOf(request);
-        if (partition == null) {
+        if (!LocalCoordinators.isValid(request)) {
+            // No coordinator would accept the id, and a request might not hold it.
+            then.accept(new Answer(ErrorCode.INVALID_REQUEST, Producer.NONE, Integer.MAX_VALUE));
+        } else if (partition == null) {
             // The topic may have been deleted. Only a new coordinator can tell that its transactions are over.
             context.createStateTopic().accept(context.image().get());
             then.accept(UNAVAILABLE);

@@ -118,6 +118,10 @@ public final class Participant {
     }
 
     private void batchWaits(BatchWaits batch) {
+        if (batch.producer().id() < 0 || batch.producer().epoch() < 0) {
+            effects.add(new ParticipantEffect.Released(batch.token(), ErrorCode.INVALID_PRODUCER_EPOCH));
+            return;
+        }
         Entry entry = entry(batch.producer().id());
         entry.batches.add(batch);
         long dueMs = Math.min(batch.deadlineMs(), nowMs + TransactionSettings.PATIENCE_MS);
@@ -181,21 +185,23 @@ public final class Participant {
         entry.question = null;
         entry.coordinatorBusy = answer.error() == ErrorCode.CONCURRENT_TRANSACTIONS;
         ProducerView known = log.apply(producer.id());
-        if (answer.coordinatorEpoch() < Math.max(0, known.coordinatorEpoch())) {
+        boolean inquiry = asked.request() instanceof Request.Inquire;
+        if (inquiry && answer.error() == ErrorCode.TRANSACTION_ABORTABLE) {
+            // The coordinator has proved that it leads (T2.28). Its epoch may be low if its topic was created again.
+            entry.aborting = true;
+            effects.add(new ParticipantEffect.Abort(
+                    new Marker(producer, false, Math.max(0, known.coordinatorEpoch()), false, Marker.NO_DECISION)));
+        } else if (answer.coordinatorEpoch() < Math.max(0, known.coordinatorEpoch())) {
             // No coordinator has decided, or one whose successor has already ended a transaction of this producer.
             pause(entry);
         } else if (answer.error() == ErrorCode.NONE) {
             entry.registered = producer.epoch();
             entry.doubtMs = nowMs + settings.maxTimeoutMs();
             entry.pauseMs = 0;
-        } else if (!(asked.request() instanceof Request.Inquire)) {
-            refuse(entry, producer, answer.error());
-        } else if (answer.error() == ErrorCode.TRANSACTION_ABORTABLE) {
-            entry.aborting = true;
-            effects.add(new ParticipantEffect.Abort(
-                    new Marker(producer, false, Math.max(0, known.coordinatorEpoch()), false, Marker.NO_DECISION)));
-        } else {
+        } else if (inquiry) {
             pause(entry);
+        } else {
+            refuse(entry, producer, answer.error());
         }
         advance(entry);
     }
@@ -278,7 +284,7 @@ public final class Participant {
     /** T3.2: true if a transactional batch of this producer may be appended now. */
     public boolean admits(Producer producer) {
         Entry entry = entries.get(producer.id());
-        return entry != null && isRegistered(entry, producer.epoch(), log.apply(producer.id()));
+        return entry != null && producer.epoch() >= 0 && isRegistered(entry, producer.epoch(), log.apply(producer.id()));
     }
 
     /**

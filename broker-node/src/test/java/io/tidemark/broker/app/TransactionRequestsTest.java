@@ -3,10 +3,14 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.broker.transaction.Producer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TransactionRequestsTest {
     private static final String TOPIC = "t";
+    private static final int PRODUCER_EPOCH_AT = 51;
     private static final short OLD_PRODUCE = 11;
     private static final short NEW_PRODUCE = 12;
 
@@ -143,6 +148,32 @@ class TransactionRequestsTest {
                 .containsExactly(Errors.INVALID_PRODUCER_ID_MAPPING);
         assertThat(errors(leader, produce(null, producer, 0, NEW_PRODUCE)))
                 .containsExactly(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(shorts = {-1, -2})
+    void negativeEpochOpensNoTransaction(short epoch) throws IOException {
+        MemoryRecords records = MemoryRecords.withTransactionalRecords(
+                Compression.NONE, 999_999, (short) 0, 0, new SimpleRecord(new byte[1]));
+        ByteBuffer batch = records.buffer();
+        BatchHeader.read(batch.putShort(PRODUCER_EPOCH_AT, epoch), 0).seal(batch);
+
+        assertThat(errors(leader, produce("negative", records, NEW_PRODUCE)))
+                .containsExactly(Errors.INVALID_PRODUCER_EPOCH);
+    }
+
+    /** Each invalid byte is decoded to a character of three bytes, so no request to a coordinator could hold the id. */
+    @Test
+    void idThatIsNotUtf8IsRefused() throws IOException {
+        AbstractRequest request = produce("~".repeat(11_000), init("valid"), 0, NEW_PRODUCE);
+        try (RawClient connection = connect(2)) {
+            byte[] frame = connection.frame(request);
+            int from = new String(frame, StandardCharsets.ISO_8859_1).indexOf("~".repeat(11_000));
+            Arrays.fill(frame, from, from + 11_000, (byte) 0xFF);
+            connection.send(frame);
+
+            assertThat(connection.receive(request, 0).errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
+        }
     }
 
     @Test

@@ -14,6 +14,7 @@ import static io.tidemark.model.metadata.ErrorCode.NOT_COORDINATOR;
 import static io.tidemark.model.metadata.ErrorCode.TRANSACTION_ABORTABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
+
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -91,6 +92,15 @@ class InquiryTest {
         assertThat(leader.ownMarkers).isEmpty();
         leader.pass(20);
         assertThat(leader.questions).hasSize(1);
+    }
+
+    /** The leader epochs of a topic that was created again start at 0. */
+    @Test
+    void t3_4_coordinatorOfANewStateTopicSettlesTheTransaction() {
+        leader.write(new Marker(epoch(5), COMMIT, 3, NEW, 1));
+        findOpen(5);
+        leader.answer(new Answer(TRANSACTION_ABORTABLE, Producer.NONE, 0));
+        assertThat(leader.ownMarkers).hasSize(1);
     }
 
     @Test
