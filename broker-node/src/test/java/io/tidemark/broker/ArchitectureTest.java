@@ -179,7 +179,8 @@ class ArchitectureTest {
         uses("coordinator", with(PARTITIONS, "peer")).check(MAIN);
         uses("api", with(PARTITIONS, "net", "group", "coordinator")).check(MAIN);
         // Reads the state of running parts, and changes nothing.
-        uses("health", with(PARTITIONS, "api", "coordinator", "compaction", "scrub")).check(MAIN);
+        uses("health", with(PARTITIONS, "api", "coordinator", "compaction", "scrub"))
+                .check(MAIN);
     }
 
     @Test

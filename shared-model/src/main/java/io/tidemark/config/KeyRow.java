@@ -39,7 +39,8 @@ final class KeyRow {
 
     /** An integer that Kafka describes as a short. */
     static KeyRow small(String name, int standard, int min) {
-        return new KeyRow(name, Key.Type.SHORT, String.valueOf(standard), new Key.Range(min, Short.MAX_VALUE), List.of());
+        return new KeyRow(
+                name, Key.Type.SHORT, String.valueOf(standard), new Key.Range(min, Short.MAX_VALUE), List.of());
     }
 
     /** A key without a default in the table. */

@@ -146,8 +146,8 @@ public final class Broker {
         this.cleaner = new CleanerThread(config, threads, partitions, room, publisher::image, fatal);
         this.groups = new Groups(
                 config.nodeId(), new GroupSettings(config.groups()), topicDefaults, publisher::image, partitions, link);
-        TransactionContext context =
-                TransactionWiring.context(config, () -> brokerEpoch, publisher::image, partitions, link, groups, server);
+        TransactionContext context = TransactionWiring.context(
+                config, () -> brokerEpoch, publisher::image, partitions, link, groups, server);
         this.transactions = new Transactions(context);
         this.limits = new ConnectionLimits(
                 config.nodeId(), connections, publisher::image, threads.blocking(), server::limits);

@@ -134,7 +134,8 @@ final class BrokerHealth {
         connections = connectionsByListener;
         server.add(WhyPage.PATH, new WhyPage(config.nodeId(), image, partitions, departures, machine, coordinators));
         server.add(NodeFacts.PATH, new NodePage(config.directory(), image, partitions));
-        server.add(new BrokerMetrics(partitions, fetches, METRICS_PATIENCE_MS, config.transactions().maxTimeoutMs()));
+        server.add(new BrokerMetrics(
+                partitions, fetches, METRICS_PATIENCE_MS, config.transactions().maxTimeoutMs()));
         server.add("/livez", new LoopsAlive(partitions));
         server.add("/problems", new ProblemsPage(config.nodeId(), image, partitions, keepsRole));
         server.add(

@@ -45,12 +45,20 @@ final class TransactionWiring {
                 REQUEST_TIMEOUT_MS,
                 config.network().requestMaxBytes());
         InternalTopic topic = new InternalTopic(
-                quorum, config.nodeId(), stateTopic(own.log()), "transaction.state.log.replication.factor", "transactions");
+                quorum,
+                config.nodeId(),
+                stateTopic(own.log()),
+                "transaction.state.log.replication.factor",
+                "transactions");
         return new TransactionContext(
                 config.nodeId(),
                 config.listeners().interBrokerName(),
                 new TransactionSettings(
-                        own.maxTimeoutMs(), own.idExpirationMs(), own.idExpirationCheckMs(), own.retryMs(), own.maxRetryMs()),
+                        own.maxTimeoutMs(),
+                        own.idExpirationMs(),
+                        own.idExpirationCheckMs(),
+                        own.retryMs(),
+                        own.maxRetryMs()),
                 own.log().loadBytes(),
                 image,
                 partitions,

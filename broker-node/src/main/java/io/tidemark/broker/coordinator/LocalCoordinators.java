@@ -50,7 +50,9 @@ final class LocalCoordinators {
         TopicState topic = image.topic(TransactionContext.TOPIC);
         for (PartitionState state : topic == null ? List.<PartitionState>of() : topic.partitions()) {
             PartitionHost partition = loop.host(state.id());
-            if (state.leader() == context.brokerId() && partition != null && !own.hosts().containsKey(state.id())) {
+            if (state.leader() == context.brokerId()
+                    && partition != null
+                    && !own.hosts().containsKey(state.id())) {
                 CoordinatorHost host = new CoordinatorHost(context, loop, partition, own.markers(), image);
                 own.hosts().put(state.id(), host);
                 host.start();

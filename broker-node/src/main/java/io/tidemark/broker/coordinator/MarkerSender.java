@@ -94,9 +94,11 @@ final class MarkerSender {
         }
 
         private static ErrorCode errorOf(WritableTxnMarkerResult result) {
-            return result.topics().isEmpty() || result.topics().get(0).partitions().isEmpty()
+            return result.topics().isEmpty()
+                            || result.topics().get(0).partitions().isEmpty()
                     ? ErrorCode.UNKNOWN_SERVER_ERROR
-                    : ErrorCode.answered(result.topics().get(0).partitions().get(0).errorCode());
+                    : ErrorCode.answered(
+                            result.topics().get(0).partitions().get(0).errorCode());
         }
 
         @Override

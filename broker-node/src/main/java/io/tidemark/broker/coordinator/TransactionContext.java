@@ -65,7 +65,9 @@ public record TransactionContext(
     }
 
     PartitionState partitionOf(Request request) {
-        return request instanceof Request.Inquire ? partitionOf(request.producer().id()) : partitionOf(request.id());
+        return request instanceof Request.Inquire
+                ? partitionOf(request.producer().id())
+                : partitionOf(request.id());
     }
 
     private PartitionState partitionAt(long number) {

@@ -83,7 +83,8 @@ public final class Groups implements AutoCloseable {
         this.topicDefaults = topicDefaults;
         this.image = image;
         this.partitions = new OffsetsPartitions(image, partitions);
-        this.offsetsTopic = new InternalTopic(quorum, brokerId, settings.offsetsTopic(), "offsets.topic.replication.factor", "groups");
+        this.offsetsTopic = new InternalTopic(
+                quorum, brokerId, settings.offsetsTopic(), "offsets.topic.replication.factor", "groups");
         this.metadataThread =
                 Executors.newSingleThreadExecutor(Threads.daemon("broker-" + brokerId + "-group-metadata"));
     }

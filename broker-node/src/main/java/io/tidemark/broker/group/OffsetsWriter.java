@@ -56,7 +56,12 @@ final class OffsetsWriter implements PartitionWriter {
      * @param patienceMs how long an append waits for the partition to accept it
      * @param closed returns true once the broker shuts down
      */
-    OffsetsWriter(int brokerId, OffsetsPartitions partitions, TopicSettings defaults, long patienceMs, BooleanSupplier closed) {
+    OffsetsWriter(
+            int brokerId,
+            OffsetsPartitions partitions,
+            TopicSettings defaults,
+            long patienceMs,
+            BooleanSupplier closed) {
         this.closed = closed;
         this.brokerId = brokerId;
         this.partitions = partitions;
@@ -164,8 +169,8 @@ final class OffsetsWriter implements PartitionWriter {
             CoordinatorBatch batch, MemoryRecords records, short transactionVersion, int epoch) {
         BatchHeader header = batch.header();
         if (header.isControl()) {
-            EndTransactionMarker content =
-                    EndTransactionMarker.deserialize(records.records().iterator().next());
+            EndTransactionMarker content = EndTransactionMarker.deserialize(
+                    records.records().iterator().next());
             Marker marker = new Marker(
                     new Producer(header.producerId(), header.producerEpoch()),
                     content.controlType() == ControlRecordType.COMMIT,

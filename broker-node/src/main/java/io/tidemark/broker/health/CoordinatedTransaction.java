@@ -37,7 +37,10 @@ record CoordinatedTransaction(String id, Transaction transaction, List<MissingMa
             return head + "the decision has waited " + ExplanationText.time(endingForMs()) + " for its replication";
         }
         return head + "its markers have waited " + ExplanationText.time(endingForMs()) + " for "
-                + missing.stream().limit(MOST_NAMED).map(CoordinatedTransaction::words).collect(Collectors.joining(", "))
+                + missing.stream()
+                        .limit(MOST_NAMED)
+                        .map(CoordinatedTransaction::words)
+                        .collect(Collectors.joining(", "))
                 + (missing.size() > MOST_NAMED ? " and " + (missing.size() - MOST_NAMED) + " more" : "");
     }
 
@@ -57,7 +60,9 @@ record CoordinatedTransaction(String id, Transaction transaction, List<MissingMa
         row.put("state", transaction.state().kafkaName());
         row.put("ageMs", ageMs());
         row.put("timeoutMs", transaction.timeoutMs());
-        row.put("missingMarkers", missing.stream().map(CoordinatedTransaction::json).toList());
+        row.put(
+                "missingMarkers",
+                missing.stream().map(CoordinatedTransaction::json).toList());
         return row;
     }
 

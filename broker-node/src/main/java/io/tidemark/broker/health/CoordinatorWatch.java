@@ -34,7 +34,8 @@ public final class CoordinatorWatch {
     List<CoordinatedTransaction> with(TransactionPartition partition, long patienceMs) {
         return OnLoops.askThoseThatTurn(
                         context.partitions().loops(),
-                        loop -> active(loop, transaction -> transaction.partitions().contains(partition)),
+                        loop -> active(
+                                loop, transaction -> transaction.partitions().contains(partition)),
                         patienceMs)
                 .stream()
                 .filter(Objects::nonNull)

@@ -25,7 +25,9 @@ final class ExplanationJson {
         root.put("paused", standing.paused());
         root.put("lacksRoom", standing.lacksRoom());
         root.put("compaction", CompactionText.json(standing.compaction()));
-        root.put("stableOffsetHold", standing.unstable() == null ? null : standing.unstable().json());
+        root.put(
+                "stableOffsetHold",
+                standing.unstable() == null ? null : standing.unstable().json());
         root.put("scrub", ScrubText.json(standing.scrub()));
         root.put(
                 "heldBy",

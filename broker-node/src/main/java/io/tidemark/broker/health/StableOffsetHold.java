@@ -22,12 +22,16 @@ record StableOffsetHold(long stableOffset, int open, Oldest oldest) {
 
     /** Called on the partition loop only. Returns null if nothing holds the offset, or the log cannot be asked now. */
     static StableOffsetHold of(PartitionHost host) {
-        if (host.log() == null || host.paused() || host.stableOffset() >= host.replica().highWatermark()) {
+        if (host.log() == null
+                || host.paused()
+                || host.stableOffset() >= host.replica().highWatermark()) {
             return null;
         }
         List<Oldest> open = new ArrayList<>();
-        host.log().producers().forEachOpen((id, state) -> open.add(
-                new Oldest(new Producer(id, state.epoch()), state.openTransactionStart(), state.lastTimestamp())));
+        host.log()
+                .producers()
+                .forEachOpen((id, state) -> open.add(new Oldest(
+                        new Producer(id, state.epoch()), state.openTransactionStart(), state.lastTimestamp())));
         boolean holds = !open.isEmpty() && open.get(0).firstOffset() <= host.stableOffset();
         return new StableOffsetHold(host.stableOffset(), open.size(), holds ? open.get(0) : null);
     }

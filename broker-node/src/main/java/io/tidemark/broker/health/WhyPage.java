@@ -77,11 +77,14 @@ public final class WhyPage implements Page {
         String role = standing == null ? "none" : standing.role();
         if (json) {
             Map<String, Object> facts = facts(topic, state, standing, departures.in(cluster));
-            facts.put("coordinates", coordinated.stream().map(CoordinatedTransaction::json).toList());
+            facts.put(
+                    "coordinates",
+                    coordinated.stream().map(CoordinatedTransaction::json).toList());
             return Answer.json(200, facts).with(ROLE, role);
         }
         StringBuilder text = new StringBuilder(words(name, state, standing, departures.in(cluster)));
-        coordinated.forEach(one -> text.append("  as coordinator: ").append(one.words()).append('\n'));
+        coordinated.forEach(
+                one -> text.append("  as coordinator: ").append(one.words()).append('\n'));
         return Answer.text(200, text.toString()).with(ROLE, role);
     }
 

@@ -37,6 +37,7 @@ public record BatchHeader(
 
     /** The attribute of a batch that belongs to a transaction. */
     public static final int TRANSACTIONAL = 0x10;
+
     private static final int CONTROL = 0x20;
 
     /** Reads the header at the absolute index {@code at}; the buffer must have 61 bytes there. Validates nothing. */

@@ -73,7 +73,9 @@ final class FlushProgress {
                     active.base(),
                     active.index.takeUnstored(active.size, settings.index().storedBytes()),
                     transactions.aborted().unstored(),
-                    transactions.hasDoubts(logStart) ? null : transactions.producers().copy(),
+                    transactions.hasDoubts(logStart)
+                            ? null
+                            : transactions.producers().copy(),
                     active.base() + 1,
                     lastSnapshot);
             lastSnapshot = end;

@@ -152,8 +152,8 @@ public final class LogTransactions {
     /** The first offset of the oldest transaction whose marker may be among damaged bytes; Long.MAX_VALUE if none. */
     long firstInDoubt(long logStart) {
         return doubts.stream()
-                .filter(doubt -> doubt.from() < doubt.damaged().from()
-                        && doubt.damaged().to() > logStart)
+                .filter(doubt ->
+                        doubt.from() < doubt.damaged().from() && doubt.damaged().to() > logStart)
                 .mapToLong(Doubt::from)
                 .min()
                 .orElse(Long.MAX_VALUE);

@@ -171,7 +171,11 @@ public final class SegmentLog {
         int latest = epochs.history().latestEpoch();
         Check.that(epoch == latest, "staged epoch is the latest epoch", epoch, latest);
         tail.stage(
-                batches, epoch, segments.active(), transactions, settings.index().memoryBytes());
+                batches,
+                epoch,
+                segments.active(),
+                transactions,
+                settings.index().memoryBytes());
     }
 
     /** Writes all staged batches with one gathering write and returns the new log end offset. */

@@ -214,7 +214,13 @@ public final class NetServer implements AutoCloseable {
     private void accept(Channel channel, ListenerSettings listener, CallHandler handler) {
         LoopHost host = hosts.get(channel.eventLoop());
         Connection connection = new Connection(
-                host, settings, handler, complaints, listener.name(), channel.attr(NUMBER).get(), budget);
+                host,
+                settings,
+                handler,
+                complaints,
+                listener.name(),
+                channel.attr(NUMBER).get(),
+                budget);
         connection.install(channel, listener.security());
         connections.put(channel, connection);
         channel.closeFuture().addListener(closed -> connections.remove(channel));

@@ -23,9 +23,8 @@ record ConnectionOrder(long current, long challenged) {
      * @param newestAtElection the newest connection to this broker when the coordinator was elected
      */
     ConnectionOrder after(long connection, long newestAtElection) {
-        boolean counts = connection == current
-                || connection == challenged
-                || connection > Math.max(current, newestAtElection);
+        boolean counts =
+                connection == current || connection == challenged || connection > Math.max(current, newestAtElection);
         return counts ? of(connection) : new ConnectionOrder(current, connection);
     }
 }

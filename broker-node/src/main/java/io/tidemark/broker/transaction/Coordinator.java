@@ -121,7 +121,9 @@ public final class Coordinator {
     // ---- requests ----
 
     private void decide(long token, Request request, long deadlineMs) {
-        Row row = request instanceof Request.Inquire ? table.active(request.producer().id()) : table.get(request.id());
+        Row row = request instanceof Request.Inquire
+                ? table.active(request.producer().id())
+                : table.get(request.id());
         ErrorCode refusal = refusal(row, request);
         if (refusal != ErrorCode.NONE) {
             fail(token, refusal);
@@ -249,7 +251,8 @@ public final class Coordinator {
     private Row write(String id, Transaction next) {
         Row before = table.get(id);
         StateRecord record = log.append(id, next, before == null ? null : before.record());
-        if (!freeProducerIds.isEmpty() && freeProducerIds.peek() == next.holder().id()) {
+        if (!freeProducerIds.isEmpty()
+                && freeProducerIds.peek() == next.holder().id()) {
             freeProducerIds.poll();
         }
         if (next.state().ending()) {

@@ -48,7 +48,8 @@ final class MarkerRules {
 
     private boolean wasWritten(Marker marker, ProducerView known) {
         return marker.coordinatorEpoch() == known.coordinatorEpoch()
-                && marker.decisionOffset() <= lastDecisions.getOrDefault(marker.producer().id(), Marker.NO_DECISION);
+                && marker.decisionOffset()
+                        <= lastDecisions.getOrDefault(marker.producer().id(), Marker.NO_DECISION);
     }
 
     private static MarkerVerdict ofAdministrator(Marker marker, ProducerView known, int currentEpoch) {

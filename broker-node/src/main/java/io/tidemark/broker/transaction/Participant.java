@@ -229,7 +229,8 @@ public final class Participant {
             entry.registered = Producer.NO_EPOCH;
         }
         // The question about a new client's next transaction stays valid: it usually waits for this very marker.
-        if (entry.question != null && marker.ends(entry.question.request().producer().epoch())) {
+        if (entry.question != null
+                && marker.ends(entry.question.request().producer().epoch())) {
             entry.question = null;
         }
         entry.askAgainMs = NEVER;
@@ -247,7 +248,8 @@ public final class Participant {
     private void tick(Entry entry) {
         if (entry.batchesDueMs <= nowMs) {
             // All of them: a later batch must not be appended before an earlier one.
-            boolean knowsError = !entry.batches.isEmpty() && entry.batches.peek().newClient();
+            boolean knowsError =
+                    !entry.batches.isEmpty() && entry.batches.peek().newClient();
             refuseAll(
                     entry,
                     entry.coordinatorBusy && knowsError
@@ -284,7 +286,9 @@ public final class Participant {
     /** T3.2: true if a transactional batch of this producer may be appended now. */
     public boolean admits(Producer producer) {
         Entry entry = entries.get(producer.id());
-        return entry != null && producer.epoch() >= 0 && isRegistered(entry, producer.epoch(), log.apply(producer.id()));
+        return entry != null
+                && producer.epoch() >= 0
+                && isRegistered(entry, producer.epoch(), log.apply(producer.id()));
     }
 
     /**

@@ -78,11 +78,7 @@ final class PendingMarkers {
                 delivery.retryAtMs = NEVER;
                 if (leader.broker() >= 0) {
                     effects.add(new CoordinatorEffect.SendMarker(
-                            ending.id(),
-                            entry.getKey(),
-                            leader,
-                            ending.marker(),
-                            delivery.pauseMs > FIRST_PAUSE_MS));
+                            ending.id(), entry.getKey(), leader, ending.marker(), delivery.pauseMs > FIRST_PAUSE_MS));
                 }
             } else {
                 earliestMs = Math.min(earliestMs, delivery.retryAtMs);

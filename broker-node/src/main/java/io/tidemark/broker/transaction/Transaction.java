@@ -30,8 +30,7 @@ public record Transaction(
     public static final long NO_ID = -1;
 
     static Transaction empty(Producer producer, Producer previous, int timeoutMs, long wallMs) {
-        return new Transaction(
-                producer, previous, NO_ID, timeoutMs, TransactionState.EMPTY, none(), -1, wallMs, false);
+        return new Transaction(producer, previous, NO_ID, timeoutMs, TransactionState.EMPTY, none(), -1, wallMs, false);
     }
 
     private static ImSet<TransactionPartition> none() {

@@ -38,8 +38,8 @@ final class TransactionTable {
     /** The rows whose transaction is open or ending. */
     private final Map<Long, Row> activeByProducer = new HashMap<>();
 
-    private final TreeSet<Row> open = new TreeSet<>(
-            Comparator.<Row>comparingLong(row -> row.deadlineMs).thenComparing(row -> row.record.id()));
+    private final TreeSet<Row> open =
+            new TreeSet<>(Comparator.<Row>comparingLong(row -> row.deadlineMs).thenComparing(row -> row.record.id()));
 
     TransactionTable(int expectedIds) {
         this.byId = new HashMap<>(expectedIds + expectedIds / 2);

@@ -49,10 +49,14 @@ final class TransactionClients implements AutoCloseable {
     KafkaProducer<String, String> producer(String id, int timeoutMs) {
         KafkaProducer<String, String> producer = new KafkaProducer<>(
                 Map.of(
-                        "bootstrap.servers", cluster.bootstrap(),
-                        "transactional.id", id,
-                        "transaction.timeout.ms", timeoutMs,
-                        "linger.ms", 0),
+                        "bootstrap.servers",
+                        cluster.bootstrap(),
+                        "transactional.id",
+                        id,
+                        "transaction.timeout.ms",
+                        timeoutMs,
+                        "linger.ms",
+                        0),
                 new StringSerializer(),
                 new StringSerializer());
         producers.add(producer);
@@ -75,10 +79,14 @@ final class TransactionClients implements AutoCloseable {
 
     KafkaConsumer<String, String> consumer(Map<String, Object> own) {
         Map<String, Object> settings = new HashMap<>(Map.of(
-                "bootstrap.servers", cluster.bootstrap(),
-                "isolation.level", "read_committed",
-                "enable.auto.commit", false,
-                "fetch.max.wait.ms", 10));
+                "bootstrap.servers",
+                cluster.bootstrap(),
+                "isolation.level",
+                "read_committed",
+                "enable.auto.commit",
+                false,
+                "fetch.max.wait.ms",
+                10));
         settings.putAll(own);
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     }
@@ -87,7 +95,9 @@ final class TransactionClients implements AutoCloseable {
     List<String> read(String topic) {
         try (KafkaConsumer<String, String> consumer = consumer(Map.of())) {
             List<String> values = new ArrayList<>();
-            for (int number = 0; number < cluster.image().topic(topic).partitions().size(); number++) {
+            for (int number = 0;
+                    number < cluster.image().topic(topic).partitions().size();
+                    number++) {
                 List<TopicPartition> partition = List.of(new TopicPartition(topic, number));
                 consumer.assign(partition);
                 consumer.seekToBeginning(partition);

@@ -127,8 +127,10 @@ class TransactionRequestsTest {
     }
 
     private static AbstractRequest produce(String id, MemoryRecords records, short version) {
-        ProduceRequestData request =
-                new ProduceRequestData().setTransactionalId(id).setAcks((short) -1).setTimeoutMs(30_000);
+        ProduceRequestData request = new ProduceRequestData()
+                .setTransactionalId(id)
+                .setAcks((short) -1)
+                .setTimeoutMs(30_000);
         request.topicData()
                 .add(new ProduceRequestData.TopicProduceData()
                         .setName(TOPIC)
@@ -212,8 +214,10 @@ class TransactionRequestsTest {
         assertThat(Errors.forCode(init("versions", fenced, 4).errorCode())).isEqualTo(Errors.PRODUCER_FENCED);
         for (int version = 0; version <= 3; version++) {
             Errors expected = version < 2 ? Errors.INVALID_PRODUCER_EPOCH : Errors.PRODUCER_FENCED;
-            assertThat(errors(coordinator, add("versions", fenced, version, TOPIC))).containsExactly(expected);
-            assertThat(errors(coordinator, end("versions", fenced, true, version))).containsExactly(expected);
+            assertThat(errors(coordinator, add("versions", fenced, version, TOPIC)))
+                    .containsExactly(expected);
+            assertThat(errors(coordinator, end("versions", fenced, true, version)))
+                    .containsExactly(expected);
         }
     }
 

@@ -65,7 +65,8 @@ class TransactionsTest {
             begin(producer, "paused", 1, "late");
             clients.awaitState("paused", TransactionState.COMPLETE_ABORT);
 
-            assertThatThrownBy(() -> producer.send(new ProducerRecord<>("paused", "later")).get())
+            assertThatThrownBy(() -> producer.send(new ProducerRecord<>("paused", "later"))
+                            .get())
                     .hasCauseInstanceOf(InvalidProducerEpochException.class);
             producer.abortTransaction();
             begin(producer, "paused", 1, "next");
@@ -136,8 +137,14 @@ class TransactionsTest {
 
         private void restart(int broker) {
             cluster.start(broker);
-            cluster.image().topics().values().forEach(topic -> topic.partitions()
-                    .forEach(one -> cluster.awaitIsr(topic.name(), one.id().partition(), one.replicas().size())));
+            cluster.image()
+                    .topics()
+                    .values()
+                    .forEach(topic -> topic.partitions()
+                            .forEach(one -> cluster.awaitIsr(
+                                    topic.name(),
+                                    one.id().partition(),
+                                    one.replicas().size())));
         }
 
         @Test
@@ -170,8 +177,9 @@ class TransactionsTest {
             String producer = "producer " + open.producerId() + " epoch 0";
             assertThat(why("held", 1, 2, 3))
                     .as("T0.15")
-                    .contains("the last stable offset is 0, and read_committed consumers wait there for the transaction of "
-                            + producer + ", open since offset 0")
+                    .contains(
+                            "the last stable offset is 0, and read_committed consumers wait there for the transaction of "
+                                    + producer + ", open since offset 0")
                     .contains("its coordinator is broker " + open.coordinatorId())
                     .contains("as coordinator: transactional id slow (" + producer + ") is Ongoing");
             slow.commitTransaction();
@@ -202,7 +210,8 @@ class TransactionsTest {
                 producer.beginTransaction();
                 producer.sendOffsetsToTransaction(Map.of(input, new OffsetAndMetadata(3)), group);
                 producer.abortTransaction();
-                assertThat(consumer.committed(Set.of(input)).get(input).offset()).isEqualTo(2);
+                assertThat(consumer.committed(Set.of(input)).get(input).offset())
+                        .isEqualTo(2);
             }
         }
 
@@ -216,7 +225,8 @@ class TransactionsTest {
                 producer.beginTransaction();
                 producer.sendOffsetsToTransaction(Map.of(input, new OffsetAndMetadata(2)), consumer.groupMetadata());
 
-                assertThat(consumer.committed(Set.of(input)).get(input).offset()).isEqualTo(1);
+                assertThat(consumer.committed(Set.of(input)).get(input).offset())
+                        .isEqualTo(1);
                 assertThat(clients.describe("abandoned").state())
                         .isIn(TransactionState.PREPARE_ABORT, TransactionState.COMPLETE_ABORT);
             }
@@ -251,11 +261,15 @@ class TransactionsTest {
         void tx18_pendingOffsetsOutliveTheirGroupCoordinator() throws Exception {
             clients.create(new NewTopic("pending", 2, (short) 3));
             List<TopicPartition> input = List.of(new TopicPartition("pending", 0), new TopicPartition("pending", 1));
-            List<KafkaProducer<String, String>> producers = List.of(clients.producer("keeps"), clients.producer("drops"));
+            List<KafkaProducer<String, String>> producers =
+                    List.of(clients.producer("keeps"), clients.producer("drops"));
             try (KafkaConsumer<String, String> consumer = clients.consumer(Map.of("group.id", "moved"))) {
                 for (int i = 0; i < 2; i++) {
                     producers.get(i).beginTransaction();
-                    producers.get(i).sendOffsetsToTransaction(Map.of(input.get(i), new OffsetAndMetadata(7)), consumer.groupMetadata());
+                    producers
+                            .get(i)
+                            .sendOffsetsToTransaction(
+                                    Map.of(input.get(i), new OffsetAndMetadata(7)), consumer.groupMetadata());
                 }
                 int coordinator = cluster.partition("__consumer_offsets", 0).leader();
                 cluster.stop(coordinator);
@@ -315,7 +329,8 @@ class TransactionsTest {
             producer.commitTransaction();
             TransactionDescription waiting = clients.describe("leaderless");
             await().untilAsserted(() -> assertThat(why("alone", waiting.coordinatorId()))
-                    .containsPattern("transactional id leaderless .* is PrepareCommit, .* for alone-0 \\(no leader\\)"));
+                    .containsPattern(
+                            "transactional id leaderless .* is PrepareCommit, .* for alone-0 \\(no leader\\)"));
             if (version == 2) {
                 // For one kind of client only, since the warning takes five seconds.
                 await().atMost(BrokerCluster.PATIENCE)
@@ -392,7 +407,8 @@ class TransactionsTest {
                             partition, open.producerId(), (short) open.producerEpoch(), Integer.MAX_VALUE))
                     .all()
                     .get();
-            assertThat(producersOf(partition).get(0).currentTransactionStartOffset()).isEmpty();
+            assertThat(producersOf(partition).get(0).currentTransactionStartOffset())
+                    .isEmpty();
             clients.admin().forceTerminateTransaction("operated").result().get();
             assertThat(clients.describe("operated").state()).isEqualTo(TransactionState.EMPTY);
             assertThat(clients.read("operated")).isEmpty();

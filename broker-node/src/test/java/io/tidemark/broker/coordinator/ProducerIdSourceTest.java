@@ -17,7 +17,8 @@ class ProducerIdSourceTest {
     void t0_7_idsAreUniqueAndNameTheirCoordinator(int partitions) {
         FakeQuorum quorum = new FakeQuorum();
         quorum.register(1, "", new Endpoint("PLAINTEXT", "one", 1001));
-        ProducerIdSource source = new ProducerIdSource(quorum, 1, () -> quorum.get().broker(1).epoch());
+        ProducerIdSource source =
+                new ProducerIdSource(quorum, 1, () -> quorum.get().broker(1).epoch());
         Set<Long> given = new HashSet<>();
 
         for (int i = 0; i < 300; i++) {

@@ -49,7 +49,8 @@ class StateReplayTest {
 
     private static ByteBuffer log(List<StateRecord> records) {
         List<ByteBuffer> batches = StateCodec.batches(records, 1);
-        ByteBuffer log = ByteBuffer.allocate(batches.stream().mapToInt(ByteBuffer::remaining).sum());
+        ByteBuffer log = ByteBuffer.allocate(
+                batches.stream().mapToInt(ByteBuffer::remaining).sum());
         long offset = records.get(0).offset();
         for (ByteBuffer batch : batches) {
             BatchHeader.assign(batch, 0, offset, 0);
@@ -120,7 +121,9 @@ class StateReplayTest {
                 .mapToObj(number -> new StateRecord(number, "id-" + number, OPEN))
                 .toList();
 
-        assertThat(StateCodec.batches(records, 1)).hasSizeGreaterThan(1).allMatch(batch -> batch.remaining() < 512 << 10);
+        assertThat(StateCodec.batches(records, 1))
+                .hasSizeGreaterThan(1)
+                .allMatch(batch -> batch.remaining() < 512 << 10);
         replay.replay(log(records), 0);
         assertThat(new HashSet<>(replay.records())).isEqualTo(new HashSet<>(records));
     }
@@ -137,7 +140,8 @@ class StateReplayTest {
 
     @Test
     void t2_22_unknownKeyIsSkipped() {
-        assertThat(replay.replay(foreign(new byte[] {0, 9, 1}, new byte[] {1}), 0)).isTrue();
+        assertThat(replay.replay(foreign(new byte[] {0, 9, 1}, new byte[] {1}), 0))
+                .isTrue();
 
         assertThat(replay.skipped()).isOne();
         assertThat(replay.next()).isOne();

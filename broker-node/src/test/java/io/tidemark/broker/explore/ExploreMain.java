@@ -30,7 +30,8 @@ public final class ExploreMain {
         }
         String bounds = String.join(" ", words);
         boolean holds = bounds.startsWith(TRANSACTIONS)
-                ? TransactionExplorer.report(bounds.substring(TRANSACTIONS.length()).strip(), states)
+                ? TransactionExplorer.report(
+                        bounds.substring(TRANSACTIONS.length()).strip(), states)
                 : run(Bounds.of(bounds), states);
         System.exit(holds ? 0 : 1);
     }

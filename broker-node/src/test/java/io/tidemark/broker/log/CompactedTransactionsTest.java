@@ -36,7 +36,9 @@ class CompactedTransactionsTest {
         rig.keyed().compact();
 
         assertThat(rig.committed()).containsExactly("1:b=0", "16:a=8");
-        assertThat(rig.keyed().batches()).filteredOn(RecordBatch::isControlBatch).hasSize(8);
+        assertThat(rig.keyed().batches())
+                .filteredOn(RecordBatch::isControlBatch)
+                .hasSize(8);
         assertThat(rig.keyed().batches().get(rig.keyed().batches().size() - 2).isTransactional())
                 .isTrue();
     }

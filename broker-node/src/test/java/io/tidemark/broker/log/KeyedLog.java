@@ -78,7 +78,8 @@ record KeyedLog(SegmentLog log) {
             while (!round.done()) {
                 NewSegment finished = round.work(100);
                 if (finished != null) {
-                    SegmentSwap swap = log.cleaned().swap(finished, round.completeFrom()).orElseThrow();
+                    SegmentSwap swap =
+                            log.cleaned().swap(finished, round.completeFrom()).orElseThrow();
                     swap.run();
                     log.cleaned().completed(swap, Runnable::run);
                 }

@@ -133,7 +133,8 @@ public final class MemoryOffsetIndex implements OffsetIndex {
     @Override
     public List<AbortedTransaction> aborted(PartitionId log, long from, long to, int most) {
         List<AbortedTransaction> found = new ArrayList<>();
-        for (Object one : live.subMap(abortedKey(log, from), abortedKey(log, to)).values()) {
+        for (Object one :
+                live.subMap(abortedKey(log, from), abortedKey(log, to)).values()) {
             if (found.size() == most) {
                 break;
             }

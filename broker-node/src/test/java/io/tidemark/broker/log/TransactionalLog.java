@@ -211,7 +211,8 @@ final class TransactionalLog {
         while (repair.wanted() >= 0) {
             source.offer(repair);
         }
-        SegmentSwap swap = log.cleaned().swap(repair.finish(), repair.cleanedTo()).orElseThrow();
+        SegmentSwap swap =
+                log.cleaned().swap(repair.finish(), repair.cleanedTo()).orElseThrow();
         swap.run();
         log.cleaned().completed(swap, Runnable::run);
         repair.close();

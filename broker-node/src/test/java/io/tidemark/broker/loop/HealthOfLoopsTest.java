@@ -305,7 +305,8 @@ class HealthOfLoopsTest {
                 session,
                 new LagTrend(LAG_LIMIT_MS),
                 clocks,
-                new SlowMachine(MonoClock.SYSTEM), ofLoop -> List.of());
+                new SlowMachine(MonoClock.SYSTEM),
+                ofLoop -> List.of());
         assertThat(whileItTurns(page).body().lines())
                 .singleElement()
                 .asString()
@@ -336,7 +337,8 @@ class HealthOfLoopsTest {
                 session,
                 new LagTrend(LAG_LIMIT_MS),
                 clocks,
-                new SlowMachine(MonoClock.SYSTEM), ofLoop -> List.of());
+                new SlowMachine(MonoClock.SYSTEM),
+                ofLoop -> List.of());
     }
 
     /** An image in which {@code leader} leads partition 0. */

@@ -27,6 +27,7 @@ import static io.tidemark.model.metadata.ErrorCode.PRODUCER_FENCED;
 import static io.tidemark.model.metadata.ErrorCode.TRANSACTION_ABORTABLE;
 import static io.tidemark.model.metadata.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

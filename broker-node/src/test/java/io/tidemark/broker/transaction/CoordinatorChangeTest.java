@@ -26,6 +26,7 @@ import static io.tidemark.model.metadata.ErrorCode.COORDINATOR_NOT_AVAILABLE;
 import static io.tidemark.model.metadata.ErrorCode.NONE;
 import static io.tidemark.model.metadata.ErrorCode.NOT_COORDINATOR;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.broker.transaction.CoordinatorEffect.SendMarker;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -142,8 +143,8 @@ class CoordinatorChangeTest {
     void t2_28_answerWithoutARecordWaitsForATombstone() {
         coordinator.call(add(epoch(5), A));
         coordinator.callAndSettle(end(OLD, epoch(5), COMMIT));
-        for (Request request : List.of(
-                end(OLD, epoch(5), COMMIT), end(OLD, epoch(5), ABORT), init(epoch(4)), inquire(epoch(5), A))) {
+        for (Request request :
+                List.of(end(OLD, epoch(5), COMMIT), end(OLD, epoch(5), ABORT), init(epoch(4)), inquire(epoch(5), A))) {
             int offset = coordinator.log.size();
             long token = coordinator.send(request);
             assertThat(coordinator.answer(token)).as("%s", request).isNull();

@@ -13,6 +13,7 @@ import static io.tidemark.broker.transaction.Samples.verify;
 import static io.tidemark.model.metadata.ErrorCode.NONE;
 import static io.tidemark.model.metadata.ErrorCode.REQUEST_TIMED_OUT;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 import java.util.Objects;

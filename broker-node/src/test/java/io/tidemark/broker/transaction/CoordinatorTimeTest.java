@@ -22,6 +22,7 @@ import static io.tidemark.model.metadata.ErrorCode.INVALID_PRODUCER_ID_MAPPING;
 import static io.tidemark.model.metadata.ErrorCode.NONE;
 import static io.tidemark.model.metadata.ErrorCode.PRODUCER_FENCED;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +56,9 @@ class CoordinatorTimeTest {
 
     @Test
     void t2_17_transactionsWithTheSameDeadlineAreAllAborted() {
-        Producer other = coordinator.call(new Request.Init("other", Producer.NONE, TIMEOUT_MS, 1)).producer();
+        Producer other = coordinator
+                .call(new Request.Init("other", Producer.NONE, TIMEOUT_MS, 1))
+                .producer();
         coordinator.sendTogether(register(epoch(5), A), new Request.Register("other", other, List.of(A)));
         coordinator.pass(TIMEOUT_MS);
         assertThat(coordinator.state()).isEqualTo(PREPARE_ABORT);

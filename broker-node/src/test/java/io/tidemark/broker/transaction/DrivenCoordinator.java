@@ -5,6 +5,7 @@ import static io.tidemark.broker.transaction.Samples.B;
 import static io.tidemark.broker.transaction.Samples.ID;
 import static io.tidemark.model.metadata.ErrorCode.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.broker.transaction.CoordinatorEffect.SendMarker;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;

@@ -5,6 +5,7 @@ import static io.tidemark.broker.transaction.Samples.ID;
 import static io.tidemark.broker.transaction.Samples.PID;
 import static io.tidemark.broker.transaction.Samples.epoch;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.broker.transaction.ParticipantEffect.Ask;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ErrorCode;

@@ -25,6 +25,7 @@ import static io.tidemark.model.metadata.ErrorCode.COORDINATOR_NOT_AVAILABLE;
 import static io.tidemark.model.metadata.ErrorCode.NONE;
 import static io.tidemark.model.metadata.ErrorCode.PRODUCER_FENCED;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.broker.transaction.CoordinatorEffect.SendMarker;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
@@ -45,7 +46,9 @@ class InitProducerIdTest {
     @ParameterizedTest
     @CsvSource({"0, INVALID_TRANSACTION_TIMEOUT", "1, NONE", "900000, NONE", "900001, INVALID_TRANSACTION_TIMEOUT"})
     void t2_3_timeoutMustBeWithinItsLimits(int timeoutMs, ErrorCode error) {
-        assertThat(coordinator.call(new Request.Init(ID, Producer.NONE, timeoutMs, 1)).error())
+        assertThat(coordinator
+                        .call(new Request.Init(ID, Producer.NONE, timeoutMs, 1))
+                        .error())
                 .isEqualTo(error);
         assertThat(coordinator.transaction().timeoutMs()).isEqualTo(error == NONE ? timeoutMs : TIMEOUT_MS);
     }
@@ -55,7 +58,8 @@ class InitProducerIdTest {
         DrivenCoordinator blank = new DrivenCoordinator();
         assertThat(blank.call(init(Producer.NONE)).producer()).isEqualTo(NEXT);
         assertThat(blank.state()).isEqualTo(EMPTY);
-        assertThat(blank.call(new Request.Init("other", epoch(3), TIMEOUT_MS, 1)).producer())
+        assertThat(blank.call(new Request.Init("other", epoch(3), TIMEOUT_MS, 1))
+                        .producer())
                 .isEqualTo(Producer.first(NEXT.id() + 1));
     }
 
@@ -149,10 +153,15 @@ class InitProducerIdTest {
     /** Each request is repeated at a new coordinator, before and after the markers. Given epoch 0 is a new id's. */
     @ParameterizedTest
     @CsvSource({
-        "commit,  32765, 32766", "commit,  32766, 0",
-        "abort,   32765, 32766", "abort,   32766, 0",
-        "timeout, 32765, 32766", "timeout, 32766, 0",
-        "fence,   32764, 32766", "fence,   32765, 0", "fence, 32766, 0"
+        "commit,  32765, 32766",
+        "commit,  32766, 0",
+        "abort,   32765, 32766",
+        "abort,   32766, 0",
+        "timeout, 32765, 32766",
+        "timeout, 32766, 0",
+        "fence,   32764, 32766",
+        "fence,   32765, 0",
+        "fence, 32766, 0"
     })
     void tx12_lastEpochsLeadToAUsableProducer(String how, int from, int given) {
         DrivenCoordinator exhausted = new DrivenCoordinator(stored(epoch(from)));

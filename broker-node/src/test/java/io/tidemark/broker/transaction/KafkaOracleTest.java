@@ -14,6 +14,7 @@ import static io.tidemark.broker.transaction.Samples.epoch;
 import static io.tidemark.broker.transaction.Samples.init;
 import static io.tidemark.broker.transaction.Samples.stored;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -16,6 +16,7 @@ import static io.tidemark.model.metadata.ErrorCode.COORDINATOR_NOT_AVAILABLE;
 import static io.tidemark.model.metadata.ErrorCode.NONE;
 import static io.tidemark.model.metadata.ErrorCode.PRODUCER_FENCED;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +57,9 @@ class LateRequestTest {
     @Test
     void t0_10_fencedProducerDoesNotDisturbTheOrder() {
         addBy(2);
-        assertThat(coordinator.call(new Request.End(ID, epoch(4), COMMIT, OLD, 1)).error())
+        assertThat(coordinator
+                        .call(new Request.End(ID, epoch(4), COMMIT, OLD, 1))
+                        .error())
                 .isEqualTo(PRODUCER_FENCED);
         coordinator.call(new Request.End(ID, epoch(4), COMMIT, OLD, 3));
         assertThat(addBy(2)).isEqualTo(NONE);
@@ -66,7 +69,9 @@ class LateRequestTest {
     void t0_10_connectionOfInitProducerIdCountsAtOnce() {
         addBy(2);
         coordinator.callAndSettle(new Request.Init(ID, Producer.NONE, TIMEOUT_MS, 1));
-        assertThat(coordinator.call(new Request.Add(ID, epoch(7), List.of(A), 1)).error())
+        assertThat(coordinator
+                        .call(new Request.Add(ID, epoch(7), List.of(A), 1))
+                        .error())
                 .isEqualTo(NONE);
     }
 

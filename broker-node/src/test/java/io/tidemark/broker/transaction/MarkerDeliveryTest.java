@@ -17,6 +17,7 @@ import static io.tidemark.model.metadata.ErrorCode.NONE;
 import static io.tidemark.model.metadata.ErrorCode.NOT_LEADER_OR_FOLLOWER;
 import static io.tidemark.model.metadata.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.broker.transaction.CoordinatorEffect.SendMarker;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;

@@ -7,6 +7,7 @@ import static io.tidemark.broker.transaction.Samples.OLD;
 import static io.tidemark.broker.transaction.Samples.PID;
 import static io.tidemark.broker.transaction.Samples.epoch;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +28,9 @@ class MarkerRulesTest {
                     .containsExactly(marker.producer(), marker.newClient(), marker.decisionOffset());
             return (written.commit() ? "commit " : "abort ") + written.coordinatorEpoch();
         }
-        return verdict instanceof MarkerVerdict.Refused refused ? refused.error().name() : "repeated";
+        return verdict instanceof MarkerVerdict.Refused refused
+                ? refused.error().name()
+                : "repeated";
     }
 
     /** The marker commits with epoch 5. */

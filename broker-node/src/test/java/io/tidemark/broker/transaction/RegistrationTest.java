@@ -18,6 +18,7 @@ import static io.tidemark.model.metadata.ErrorCode.PRODUCER_FENCED;
 import static io.tidemark.model.metadata.ErrorCode.TRANSACTION_ABORTABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
+
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;

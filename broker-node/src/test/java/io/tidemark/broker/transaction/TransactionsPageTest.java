@@ -27,11 +27,14 @@ class TransactionsPageTest {
             sources = files.toList();
         }
 
-        assertThat(cited).isNotEmpty().allSatisfy(test -> assertThat(sources)
-                .filteredOn(source -> source.endsWith(test.group(1) + ".java"))
-                .singleElement()
-                .satisfies(source -> assertThat(Files.readString(source).contains("void " + test.group(2) + "("))
-                        .as(test.group())
-                        .isTrue()));
+        assertThat(cited)
+                .isNotEmpty()
+                .allSatisfy(test -> assertThat(sources)
+                        .filteredOn(source -> source.endsWith(test.group(1) + ".java"))
+                        .singleElement()
+                        .satisfies(
+                                source -> assertThat(Files.readString(source).contains("void " + test.group(2) + "("))
+                                        .as(test.group())
+                                        .isTrue()));
     }
 }

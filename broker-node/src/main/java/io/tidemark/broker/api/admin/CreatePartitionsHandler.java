@@ -52,7 +52,11 @@ final class CreatePartitionsHandler implements ApiHandler {
             } else if (!Topic.isValid(topic.name())) {
                 refuse(change, topic, Errors.UNKNOWN_TOPIC_OR_PARTITION, "invalid topic name");
             } else if (topic.name().equals(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
-                refuse(change, topic, Errors.INVALID_PARTITIONS, "more partitions would move transactional ids away from their state"); // T2.1
+                refuse(
+                        change,
+                        topic,
+                        Errors.INVALID_PARTITIONS,
+                        "more partitions would move transactional ids away from their state"); // T2.1
             } else if (topic.count() <= 0) {
                 refuse(change, topic, Errors.INVALID_PARTITIONS, "the new number of partitions must be positive");
             } else if (topic.assignments() != null

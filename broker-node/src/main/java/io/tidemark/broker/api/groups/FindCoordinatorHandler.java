@@ -32,7 +32,11 @@ final class FindCoordinatorHandler implements ApiHandler {
     private final Groups groups;
     private final Function<String, Optional<PartitionState>> transactions;
 
-    FindCoordinatorHandler(Supplier<ClusterImage> image, int brokerId, Groups groups, Function<String, Optional<PartitionState>> transactions) {
+    FindCoordinatorHandler(
+            Supplier<ClusterImage> image,
+            int brokerId,
+            Groups groups,
+            Function<String, Optional<PartitionState>> transactions) {
         this.image = image;
         this.brokerId = brokerId;
         this.groups = groups;

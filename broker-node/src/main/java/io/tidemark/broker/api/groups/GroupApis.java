@@ -55,9 +55,14 @@ public final class GroupApis {
      * @param transactions returns the partition whose leader coordinates a transactional id, once it exists
      */
     public static ApiDispatcher.Builder register(
-            ApiDispatcher.Builder apis, Supplier<ClusterImage> image, int brokerId, Groups groups, Function<String, Optional<PartitionState>> transactions) {
+            ApiDispatcher.Builder apis,
+            Supplier<ClusterImage> image,
+            int brokerId,
+            Groups groups,
+            Function<String, Optional<PartitionState>> transactions) {
         GroupApis handlers = new GroupApis(groups);
-        return apis.register(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(image, brokerId, groups, transactions))
+        return apis.register(
+                        ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(image, brokerId, groups, transactions))
                 .register(ApiKeys.JOIN_GROUP, handlers::join)
                 .register(ApiKeys.SYNC_GROUP, handlers::sync)
                 .register(ApiKeys.HEARTBEAT, handlers::heartbeat)

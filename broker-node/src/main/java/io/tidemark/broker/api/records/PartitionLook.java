@@ -125,8 +125,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         fetch.home().execute(new Runnable() {
             @Override
             public void run() {
-                FetchResponseData.PartitionData row =
-                        FetchAnswer.row(partition, Errors.NONE, highWatermark, logStart);
+                FetchResponseData.PartitionData row = FetchAnswer.row(partition, Errors.NONE, highWatermark, logStart);
                 row.setLastStableOffset(stableOffset);
                 for (int i = 0; i < aborted.size(); i++) {
                     row.abortedTransactions()

@@ -126,7 +126,9 @@ public final class ProduceHandler implements ApiHandler {
         ProduceRequest request = pending.request;
         if (request.transactionalId() == null || request.transactionalId().isEmpty()) {
             pending.refuse(
-                    row, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "a transactional batch needs a transactional id");
+                    row,
+                    Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    "a transactional batch needs a transactional id");
             batch.release();
             return;
         }

@@ -104,7 +104,9 @@ final class AddPartitionsHandler implements ApiHandler {
 
     /** @param topicId the id that the topics must have; null for any */
     private List<Row> rows(
-            Iterable<AddPartitionsToTxnTopic> topics, TopicId topicId, AddPartitionsToTxnTopicResultCollection results) {
+            Iterable<AddPartitionsToTxnTopic> topics,
+            TopicId topicId,
+            AddPartitionsToTxnTopicResultCollection results) {
         ClusterImage image = context.image().get();
         List<Row> rows = new ArrayList<>();
         for (AddPartitionsToTxnTopic asked : topics) {

@@ -39,13 +39,15 @@ final class ClientRequests {
         AddOffsetsToTxnRequestData request = ((AddOffsetsToTxnRequest) call.body()).data();
         Consumer<ErrorCode> respond = error -> call.respond(
                 new AddOffsetsToTxnResponse(new AddOffsetsToTxnResponseData().setErrorCode(code(call, error))));
-        groupPartitions.apply(request.groupId())
+        groupPartitions
+                .apply(request.groupId())
                 .ifPresentOrElse(
                         partition -> transactions.submit(
                                 new Request.Add(
                                         request.transactionalId(),
                                         new Producer(request.producerId(), request.producerEpoch()),
-                                        List.of(new TransactionPartition(Topic.GROUP_METADATA_TOPIC_NAME, partition.id())),
+                                        List.of(new TransactionPartition(
+                                                Topic.GROUP_METADATA_TOPIC_NAME, partition.id())),
                                         call.connectionId()),
                                 answer -> respond.accept(retriable(answer.error()))),
                         () -> respond.accept(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));

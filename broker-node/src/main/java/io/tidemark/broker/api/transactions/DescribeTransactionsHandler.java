@@ -33,7 +33,8 @@ final class DescribeTransactionsHandler implements ApiHandler {
         Gather gather = new Gather(
                 partitions.loop(call.loopIndex()), () -> call.respond(new DescribeTransactionsResponse(response)));
         // Once each: a short request must not ask for a large transaction a million times.
-        for (String id : new LinkedHashSet<>(((DescribeTransactionsRequest) call.body()).data().transactionalIds())) {
+        for (String id : new LinkedHashSet<>(
+                ((DescribeTransactionsRequest) call.body()).data().transactionalIds())) {
             DescribeTransactionsResponseData.TransactionState row =
                     new DescribeTransactionsResponseData.TransactionState().setTransactionalId(id);
             response.transactionStates().add(row);
@@ -51,7 +52,9 @@ final class DescribeTransactionsHandler implements ApiHandler {
     }
 
     private static void fill(
-            DescribeTransactionsResponseData.TransactionState row, Transaction transaction, List<MissingMarker> missing) {
+            DescribeTransactionsResponseData.TransactionState row,
+            Transaction transaction,
+            List<MissingMarker> missing) {
         if (transaction == null) {
             row.setErrorCode(Errors.TRANSACTIONAL_ID_NOT_FOUND.code());
             return;
@@ -66,7 +69,8 @@ final class DescribeTransactionsHandler implements ApiHandler {
                 : missing.stream().map(MissingMarker::partition);
         open.sorted(Comparator.comparing(TransactionPartition::topic).thenComparing(TransactionPartition::id))
                 .forEach(partition -> {
-                    DescribeTransactionsResponseData.TopicData topic = row.topics().find(partition.topic());
+                    DescribeTransactionsResponseData.TopicData topic =
+                            row.topics().find(partition.topic());
                     if (topic == null) {
                         topic = new DescribeTransactionsResponseData.TopicData().setTopic(partition.topic());
                         row.topics().add(topic);

@@ -86,7 +86,8 @@ final class ListTransactionsHandler implements ApiHandler {
                         rows.add(new ListTransactionsResponseData.TransactionState()
                                 .setTransactionalId(record.id())
                                 .setProducerId(record.transaction().producer().id())
-                                .setTransactionState(record.transaction().state().kafkaName()));
+                                .setTransactionState(
+                                        record.transaction().state().kafkaName()));
                     }
                 });
             }
@@ -101,7 +102,8 @@ final class ListTransactionsHandler implements ApiHandler {
         return record -> {
             Transaction transaction = record.transaction();
             return (states.isEmpty() || states.contains(transaction.state().kafkaName()))
-                    && (producers.isEmpty() || producers.contains(transaction.producer().id()))
+                    && (producers.isEmpty()
+                            || producers.contains(transaction.producer().id()))
                     && (request.durationFilter() < 0 || nowMs - transaction.startedMs() > request.durationFilter())
                     && (ids.pattern().isEmpty() || ids.matches(record.id()));
         };
@@ -116,7 +118,9 @@ final class ListTransactionsHandler implements ApiHandler {
             repetitions *= Math.max(1, Long.parseLong(counts.group(1)));
         }
         try {
-            return pattern.length() > LONGEST_PATTERN || repetitions > MOST_REPETITIONS ? null : Pattern.compile(pattern);
+            return pattern.length() > LONGEST_PATTERN || repetitions > MOST_REPETITIONS
+                    ? null
+                    : Pattern.compile(pattern);
         } catch (PatternSyntaxException e) {
             return null;
         }

@@ -31,7 +31,8 @@ public final class TransactionApis {
         handlers.put(ApiKeys.ADD_OFFSETS_TO_TXN, clients::addOffsets);
         handlers.put(ApiKeys.END_TXN, clients::end);
         handlers.put(ApiKeys.WRITE_TXN_MARKERS, new WriteMarkersHandler(context));
-        handlers.put(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsHandler(context.partitions(), transactions));
+        handlers.put(
+                ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsHandler(context.partitions(), transactions));
         handlers.put(ApiKeys.LIST_TRANSACTIONS, new ListTransactionsHandler(context, transactions));
         return handlers;
     }

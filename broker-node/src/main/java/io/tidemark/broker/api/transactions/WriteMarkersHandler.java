@@ -40,7 +40,8 @@ final class WriteMarkersHandler implements ApiHandler {
         home.refreshTime();
         Gather gather = new Gather(home, () -> call.respond(new WriteTxnMarkersResponse(response)));
         boolean betweenBrokers = call.listenerName().equals(context.listener());
-        for (WritableTxnMarker asked : ((WriteTxnMarkersRequest) call.body()).data().markers()) {
+        for (WritableTxnMarker asked :
+                ((WriteTxnMarkersRequest) call.body()).data().markers()) {
             WritableTxnMarkerResult result = new WritableTxnMarkerResult().setProducerId(asked.producerId());
             response.markers().add(result);
             BrokerTags.Delivery delivery = betweenBrokers ? BrokerTags.Delivery.of(asked) : null;

@@ -89,7 +89,8 @@ class GroupApisTest {
                 quorum,
                 new Partitions(List.of(loop)),
                 quorum);
-        apis = GroupApis.register(TestApis.builder(quorum), quorum, 1, groups, id -> Optional.empty()).build();
+        apis = GroupApis.register(TestApis.builder(quorum), quorum, 1, groups, id -> Optional.empty())
+                .build();
     }
 
     @AfterEach
@@ -166,7 +167,8 @@ class GroupApisTest {
                                 .map(topic -> new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
                                         .setName(topic.name())
                                         .setTopicId(topic.topicId())
-                                        .setPartitions(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition())))
+                                        .setPartitions(List.of(
+                                                new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition())))
                                 .toList());
             case OFFSET_FETCH -> fetch(version);
             case OFFSET_DELETE -> new OffsetDeleteRequestData().setGroupId("g");

@@ -49,7 +49,8 @@ record Bounds(boolean newClient, short firstEpoch, int second, int most, List<In
                 Stream.of(Fault.values())
                         .map(fault -> fault.followsElection()
                                 ? Integer.parseInt(values.get(fault.letter))
-                                : faults.length() - faults.replace(fault.letter, "").length())
+                                : faults.length()
+                                        - faults.replace(fault.letter, "").length())
                         .toList(),
                 Flaw.valueOf(values.get("flaw").toUpperCase(Locale.ROOT)));
     }

@@ -63,7 +63,8 @@ final class LeaderNode extends LogNode {
         for (Entry entry : log) {
             if (entry.value() instanceof Batch batch && batch.producer().id() == producerId) {
                 view = new ProducerView(batch.producer().epoch(), true, view.coordinatorEpoch());
-            } else if (entry.value() instanceof Marker marker && marker.producer().id() == producerId) {
+            } else if (entry.value() instanceof Marker marker
+                    && marker.producer().id() == producerId) {
                 view = new ProducerView(marker.producer().epoch(), false, marker.coordinatorEpoch());
             }
         }
@@ -73,7 +74,9 @@ final class LeaderNode extends LogNode {
     /** Returns the producer ids with an open transaction. */
     List<Long> open() {
         return log.stream()
-                .flatMap(entry -> entry.value() instanceof Batch batch ? Stream.of(batch.producer().id()) : Stream.of())
+                .flatMap(entry -> entry.value() instanceof Batch batch
+                        ? Stream.of(batch.producer().id())
+                        : Stream.of())
                 .distinct()
                 .filter(id -> view(id).open())
                 .toList();
@@ -152,7 +155,10 @@ final class LeaderNode extends LogNode {
                 send(new Call.Question(address, ask));
             } else if (effect instanceof ParticipantEffect.Abort abort) {
                 carryOut(core.judge(abort.marker(), NO_COORDINATOR_EPOCH));
-                step(0, new ParticipantEvent.AbortEnded(abort.marker().producer().id()));
+                step(
+                        0,
+                        new ParticipantEvent.AbortEnded(
+                                abort.marker().producer().id()));
             } else if (effect instanceof ParticipantEffect.Released released) {
                 if (released.error() == ErrorCode.NONE) {
                     produce((int) released.token());

@@ -1,6 +1,7 @@
 package io.tidemark.broker.explore.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -251,7 +251,8 @@ final class World {
     /** True for a marker to a leader that has resigned. The coordinator sends it again when it learns of the next. */
     private boolean isRefused(Call call) {
         if (call instanceof Call.WriteMarker write) {
-            int index = indexOf(new Address(call.receiver(), write.sent().leader().epoch()));
+            int index =
+                    indexOf(new Address(call.receiver(), write.sent().leader().epoch()));
             return index < 0 || ((LogNode) nodes.get(index).node).resigned();
         }
         return false;
