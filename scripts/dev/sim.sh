@@ -12,7 +12,9 @@
 #   --count N     number of seeds (100)
 #   --minutes M   runs seeds for M minutes
 #   --from N      the first seed (1); from 1000000000 on, the topics are compacted; from 2000000000 on, bits flip;
-#                 from 3000000000 on, machines become slow instead
+#                 from 3000000000 on, machines become slow instead; from 4000000000 on, clients use transactions in
+#                 short runs; from 5000000000 on, in runs of the usual length beside the usual clients
+#   --transactions  the same as --from 4000000000
 #   --each        prints a line for each seed
 #   --events N    events to show of a failed seed's trace (60)
 #   --no-build    uses the classes of the last build
@@ -63,6 +65,7 @@ while [[ $# -gt 0 ]]; do
       exploring+=("$1" "$2")
       shift
       ;;
+    --transactions) options+=(--from 4000000000) ;;
     --each) options+=(--each true) ;;
     --no-build) build= ;;
     explore) explore=1 ;;

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -98,8 +99,21 @@ final class Checks implements Controllers.Observer {
             }
             // What is left belongs to partitions that this turn removed.
             before.forEach((host, then) -> replicas.lastExposed(process, host, then));
+            if (sim.transactions() != null) {
+                TransactionChecks transactions = sim.transactions().checks();
+                transactions.afterTurn(before.keySet(), loop.hosts());
+                loop.hosts().forEach(host -> transactions.checkStableOffset(process.id(), host));
+            }
         } catch (RuntimeException e) {
             breached(e);
+        }
+    }
+
+    /** Records what a process has exposed in the turn that it dies in: markers may be on their way because of that. */
+    void turnInterrupted(Process process) {
+        if (sim.transactions() != null && breach == null) {
+            process.hosts().forEach(host -> replicas.lastExposed(process, host, ReplicaChecks.Before.of(host)));
+            sim.transactions().checks().afterTurn(List.of(), process.hosts());
         }
     }
 

@@ -68,6 +68,12 @@ final class CompactionChecks {
         Map<String, Long> last = new HashMap<>();
         BitSet present = new BitSet();
         long gone = 0;
+        TransactionalWork work = machine.sim().transactions();
+        TransactionScan transactions = work == null ? null : work.checks().scan(host);
+        if (transactions != null && !transactions.intact()) {
+            // An unclean election may have aborted records that had replaced others as committed ones.
+            return 0;
+        }
         for (String name : new TreeSet<>(machine.names(directory))) {
             if (!name.endsWith(".log")) {
                 continue;
@@ -81,8 +87,12 @@ final class CompactionChecks {
                         offset++) {
                     // The checks may not have seen the newest records yet. Those replace others, but are not missing.
                     Original original = originals.get(new Place(offset, batch.partitionLeaderEpoch()));
-                    if (original != null) {
-                        last.put(original.key, offset);
+                    String key = original == null ? null : original.key;
+                    if (original != null && transactions != null) {
+                        key = transactions.compactionKey(original.batch, key);
+                    }
+                    if (key != null) {
+                        last.put(key, offset);
                     }
                     gone += present.get((int) offset) ? 0 : 1;
                 }

@@ -3,6 +3,7 @@ package io.tidemark.broker.sim;
 import io.tidemark.model.PartitionId;
 import java.util.Optional;
 import org.apache.kafka.clients.FetchSessionHandler;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -20,6 +21,7 @@ final class ConsumerSession {
     private static final int MAX_BYTES = 16 << 10;
 
     private final int broker;
+    private final IsolationLevel isolation;
     private final FetchSessionHandler session;
     /** The process of the broker at the other end, and the loop there that the connection belongs to. */
     private Process peer;
@@ -29,6 +31,11 @@ final class ConsumerSession {
     private boolean asked;
 
     ConsumerSession(int broker) {
+        this(broker, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    ConsumerSession(int broker, IsolationLevel isolation) {
+        this.isolation = isolation;
         this.broker = broker;
         this.session = new FetchSessionHandler(new LogContext(), broker);
     }
@@ -42,6 +49,10 @@ final class ConsumerSession {
      * have failed.
      */
     FetchRequest request(String topic, PartitionId partition, long offset) {
+        return request(topic, partition, offset, MAX_BYTES);
+    }
+
+    FetchRequest request(String topic, PartitionId partition, long offset, int maxBytes) {
         if (asked) {
             throw new IllegalStateException("two requests at a time in the session with broker " + broker);
         }
@@ -53,10 +64,11 @@ final class ConsumerSession {
                         new Uuid(partition.topicId().high(), partition.topicId().low()),
                         offset,
                         0,
-                        MAX_BYTES,
+                        maxBytes,
                         Optional.empty()));
         FetchSessionHandler.FetchRequestData data = wanted.build();
         return FetchRequest.Builder.forConsumer(VERSION, MAX_WAIT_MS, 1, data.toSend())
+                .isolationLevel(isolation)
                 .metadata(data.metadata())
                 .removed(data.toForget())
                 .replaced(data.toReplace())

@@ -133,7 +133,7 @@ final class Convergence {
                 throw new Violation("logs equal", "broker " + id + " " + state + ": " + batches + " / " + first);
             }
             first = batches;
-            if (sim.compacts()) {
+            if (sim.compacts(host.name().topic())) {
                 sim.compactedAway += sim.checks().history(state.id()).compaction.lastRecordsStay(sim.machine(id), host);
             }
         }

@@ -33,7 +33,7 @@ final class FaultAtlas {
         suspects.keySet().removeIf(other -> registeredSince(image, other));
         for (TopicState topic : image.topics().values()) {
             for (PartitionState state : topic.partitions()) {
-                if (!state.replicas().contains(broker)) {
+                if (!state.replicas().contains(broker) || topic.name().equals(TransactionalWork.SINGLE)) {
                     continue;
                 }
                 Set<Integer> seats = new HashSet<>(state.isr());

@@ -18,6 +18,8 @@ final class LogContent {
 
     /** Null unless the log is compacted. */
     private final CompactionChecks compaction;
+    /** Null unless the seed has transactions. */
+    private final TransactionScan transactions;
 
     private final TreeMap<Long, PartitionHistory.Batch> batches = new TreeMap<>();
     private Path segment;
@@ -26,7 +28,9 @@ final class LogContent {
     private long end;
 
     LogContent(Simulation sim, Machine machine, PartitionHost host) {
-        this.compaction = sim.compacts() ? sim.checks().history(host.id()).compaction : null;
+        this.compaction =
+                sim.compacts(host.name().topic()) ? sim.checks().history(host.id()).compaction : null;
+        this.transactions = sim.transactions() == null ? null : sim.transactions().checks().scan(host);
         this.machine = machine;
         this.name = host.name();
         this.end = host.replica().logStart();
@@ -77,6 +81,9 @@ final class LogContent {
                     if (original.next() > end) {
                         batches.put(original.base(), original);
                         news.add(original);
+                        if (transactions != null) {
+                            transactions.stored(machine.id(), original, file.slice(position, header.sizeInBytes()));
+                        }
                         end = original.next();
                     }
                 }

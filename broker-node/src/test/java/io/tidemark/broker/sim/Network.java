@@ -1,9 +1,11 @@
 package io.tidemark.broker.sim;
 
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Decides which messages arrive, and when. Nodes are numbers: brokers from 1, controllers from 101, clients from 201. A
@@ -19,7 +21,9 @@ final class Network {
         /** The message arrives long after the sender's timeout. */
         LATE,
         /** The message arrives twice; on a connection that numbers its messages it arrives once. */
-        TWICE
+        TWICE,
+        /** The response to a broker is held up. Only a plot leads to this. */
+        ANSWER_LATE
     }
 
     private record LateChanges(int count, long micros) {}
@@ -31,6 +35,7 @@ final class Network {
     private final Map<Way, Integer> troubled = new HashMap<>();
     private final Map<Integer, LateChanges> lateChanges = new HashMap<>();
     private final Map<Way, Long> slow = new HashMap<>();
+    private final Map<ApiKeys, Fate> doomed = new EnumMap<>(ApiKeys.class);
 
     Network(Chance chance) {
         this.chance = chance;
@@ -76,6 +81,7 @@ final class Network {
 
     void heal() {
         cuts.clear();
+        doomed.clear();
         lateChanges.clear();
         troubled.clear();
         slow.clear();
@@ -92,6 +98,18 @@ final class Network {
         return !cuts.contains(new Way(from, to));
     }
 
+    /** Sets the fate of the next request of this kind. */
+    void doom(ApiKeys api, Fate fate) {
+        doomed.put(api, fate);
+    }
+
+    /** Returns what happens to a request of this kind; called when it is sent. */
+    Fate fate(int from, int to, ApiKeys api) {
+        Fate planned = doomed.get(api);
+        boolean applies = planned != null && (planned != Fate.ANSWER_LATE || from < Controllers.FIRST_ID);
+        return applies && reaches(from, to) ? doomed.remove(api) : fate(from, to);
+    }
+
     /** Returns what happens to a request; called when it is sent. */
     Fate fate(int from, int to) {
         if (!reaches(from, to)) {
@@ -101,7 +119,7 @@ final class Network {
         if (oneIn == null || !chance.oneIn(oneIn)) {
             return Fate.DELIVERED;
         }
-        return Fate.values()[chance.between(1, Fate.values().length - 1)];
+        return Fate.values()[chance.between(1, Fate.TWICE.ordinal())];
     }
 
     /** Returns the time that a message takes, in microseconds. */

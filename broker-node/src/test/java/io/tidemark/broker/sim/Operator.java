@@ -81,8 +81,12 @@ final class Operator {
             settings.put(FLUSH, "1");
             topicSyncedFrom = 0;
         }
-        quorum.submit(new QuorumCommand.CreateTopics(
-                        List.of(new QuorumCommand.NewTopic(TOPIC, -1, -1, assignment, settings)), false, "operator"))
+        List<QuorumCommand.NewTopic> topics = new ArrayList<>();
+        topics.add(new QuorumCommand.NewTopic(TOPIC, -1, -1, assignment, settings));
+        if (sim.transactions() != null) {
+            topics.addAll(sim.transactions().topics());
+        }
+        quorum.submit(new QuorumCommand.CreateTopics(topics, false, "operator"))
                 .whenComplete((answer, failure) -> {
                     if (sim.topic() == null) {
                         sim.queue().after(300_000, () -> {
@@ -318,11 +322,7 @@ final class Operator {
                     plots.lostTail(anyPartition());
                 }
             }
-            case OLDER_COPY -> {
-                if (!machine.hasCopy() || atlas.mayLose(machine.id())) {
-                    atRest(machine, machine.hasCopy(), machine::copyOrRestore);
-                }
-            }
+            case OLDER_COPY -> copyOrRestore(machine);
             case CUT_LOG -> {
                 // If only synced data is acknowledged, a torn log end is normal and no reason to doubt the log, so this
                 // loss would go unnoticed.
@@ -330,8 +330,18 @@ final class Operator {
                     atRest(machine, true, machine::cutALog);
                 }
             }
-            case TOPIC_CHANGE -> topicChanges.change();
+            case TOPIC_CHANGE -> changeTopic();
             default -> throw new IllegalStateException("nobody makes " + fault);
+        }
+    }
+
+    void changeTopic() {
+        topicChanges.change();
+    }
+
+    void copyOrRestore(Machine machine) {
+        if (!machine.hasCopy() || atlas.mayLose(machine.id())) {
+            atRest(machine, machine.hasCopy(), machine::copyOrRestore);
         }
     }
 
@@ -428,7 +438,7 @@ final class Operator {
                 List.of(new QuorumCommand.Reassignment(id, target)), false, "operator"));
     }
 
-    private void crash(Machine machine, Machine.Crash kind) {
+    void crash(Machine machine, Machine.Crash kind) {
         if (machine.up() || kind == Machine.Crash.POWER) {
             boolean wasUp = machine.up();
             machine.crash(kind);

@@ -66,6 +66,7 @@ final class PartitionHistory {
     private long lastLoss = -1;
     private int lastLossEpoch = -1;
     private boolean deleted;
+    private boolean sequenced = true;
 
     PartitionHistory(PartitionId id) {
         this.id = id;
@@ -73,6 +74,11 @@ final class PartitionHistory {
 
     void lossless(long producer) {
         lossless.add(producer);
+    }
+
+    /** T5.3: records that a group coordinator writes this log, whose batches all have the sequence 0. */
+    void withoutSequences() {
+        sequenced = false;
     }
 
     PartitionId id() {
@@ -241,7 +247,7 @@ final class PartitionHistory {
         }
         exposed.put(batch.base(), batch);
         end = batch.next();
-        if (batch.producer() >= 0) {
+        if (batch.producer() >= 0 && batch.firstSequence() >= 0 && sequenced) {
             sequence(batch);
         }
     }

@@ -9,6 +9,7 @@ import io.tidemark.broker.api.records.ProduceHandler;
 import io.tidemark.broker.compaction.Cleaner;
 import io.tidemark.broker.controllers.AlterPartitionSender;
 import io.tidemark.broker.controllers.OutOfServiceReports;
+import io.tidemark.broker.coordinator.CoordinatorHost;
 import io.tidemark.broker.log.DataDirectory;
 import io.tidemark.broker.log.DiskRoom;
 import io.tidemark.broker.log.LogStore;
@@ -45,6 +46,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -77,6 +79,10 @@ public final class Process {
 
     private MetadataPublisher publisher;
     private OutOfServiceReports failures;
+    /** Null unless the seed has transactions. */
+    private SimCoordinators coordinators;
+
+    private long connections;
     private List<OpenedLog> recovered;
     private long previousEpoch;
     private boolean nothingLost;
@@ -162,6 +168,21 @@ public final class Process {
         return partitions == null ? null : partitions.loopOf(id).host(id);
     }
 
+    /** Runs the task on the loop of a partition, if this broker has that partition. */
+    void onLoop(PartitionId id, Consumer<PartitionHost> task) {
+        partitions.loopOf(id).post(() -> Optional.ofNullable(host(id)).ifPresent(task));
+    }
+
+    /** Returns the transaction coordinators that this broker runs. */
+    List<CoordinatorHost> coordinators() {
+        return loops().stream().flatMap(loop -> coordinators.on(loop).stream()).toList();
+    }
+
+    /** Opens a connection from one of the loops to another broker. */
+    SimLink link(PartitionLoop from, Endpoint to) {
+        return new SimLink(sim, this, loops.get(from.index()), to.port());
+    }
+
     void feedLag(long micros) {
         feedLagMicros = micros;
     }
@@ -200,6 +221,7 @@ public final class Process {
         ProcessEnd caught = machine.trouble().takeEnd();
         end = end == null ? caught : end;
         if (end != null) {
+            sim.checks().turnInterrupted(this);
             end.finish();
             sim.operator().machineWentDown(machine);
         }
@@ -318,6 +340,10 @@ public final class Process {
         handlers.put(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(publisher::image, partitions));
         handlers.put(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(publisher::image, partitions));
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndHandler(publisher::image, partitions));
+        if (sim.transactions() != null) {
+            coordinators = new SimCoordinators(sim, this, partitions, quorum, chance.fork());
+            handlers.putAll(coordinators.handlers());
+        }
         listening = true;
     }
 
@@ -361,7 +387,7 @@ public final class Process {
         every(STORED_POINTS_MS, this::storePoints);
         every(Controllers.HEARTBEAT_MS, this::checkLease);
         every(RETENTION_MS, this::applyRetention);
-        if (sim.compacts()) {
+        if (sim.compacts() || coordinators != null) {
             Cleaner cleaner = new Cleaner(new SimCleanerHost(sim, this, chance, 20_000), new DiskRoom(0), chance::bits);
             every(
                     chance.between(200, 3_000),
@@ -416,6 +442,7 @@ public final class Process {
         if (image.index() >= brokerEpoch) {
             sim.trace().note("publish", id(), image.index());
             publisher.publish(image);
+            publishToCoordinators();
             if (!caughtUp) {
                 caughtUp = true;
                 publisher.removeStrays(Removal.DELETE);
@@ -426,6 +453,12 @@ public final class Process {
             }
         }
         poll();
+    }
+
+    void publishToCoordinators() {
+        if (coordinators != null && sim.transactions().coordinatorsRun()) {
+            coordinators.published(image());
+        }
     }
 
     private void beat() {
@@ -535,6 +568,15 @@ public final class Process {
 
     // ---- requests ----
 
+    /** Returns the number of a new connection of a transactional producer (T0.10). */
+    long accept() {
+        return ++connections;
+    }
+
+    long newestConnection() {
+        return connections;
+    }
+
     /** Returns the loop of a new connection. */
     int anyLoop() {
         return loops.size() == 1 ? 0 : chance.between(0, loops.size() - 1);
@@ -544,12 +586,18 @@ public final class Process {
      * Handles a request on a connection of that loop; {@code answer} receives the response, or null if there is none.
      */
     void serve(int loop, AbstractRequest request, Consumer<AbstractResponse> answer) {
+        serve(loop, 0, request, answer);
+    }
+
+    /** The same for a connection whose number matters. */
+    void serve(int loop, long connection, AbstractRequest request, Consumer<AbstractResponse> answer) {
         SimLoop home = loops.get(loop);
         home.now(() -> {
             if (listening) {
                 home.loop().refreshTime();
                 handlers.get(request.apiKey())
-                        .handle(new SimCall(request, loop, response -> home.answer(() -> answer.accept(response))));
+                        .handle(new SimCall(
+                                request, loop, connection, response -> home.answer(() -> answer.accept(response))));
             }
         });
     }

@@ -115,6 +115,28 @@ record Profile(
                 faults);
     }
 
+    /** Returns this profile with two partitions and one slow producer each, which leaves the time to transactions. */
+    Profile smaller() {
+        return new Profile(
+                brokers, 2, minIsr, lagTimeMaxMs, log, slowestSyncMicros, 1, 4 * thinkMicros, faultMicros, loops,
+                faults);
+    }
+
+    Profile withMinIsr(int other) {
+        return new Profile(
+                brokers,
+                partitions,
+                other,
+                lagTimeMaxMs,
+                log,
+                slowestSyncMicros,
+                producers,
+                thinkMicros,
+                faultMicros,
+                loops,
+                faults);
+    }
+
     /** Returns the same profile without faults. */
     Profile quiet() {
         return quiet(log);

@@ -98,7 +98,7 @@ final class ReplicaChecks {
             leads(process, host, replica, replicaKnown, history, before);
         }
         exposes(process, host, replica, replicaKnown, history, before);
-        if (sim.compacts()) {
+        if (sim.compacts(host.name().topic())) {
             compacted(process, host, replicaKnown, history);
         }
     }

@@ -13,12 +13,19 @@ final class SimCall extends LocalCall {
     private final Consumer<AbstractResponse> answer;
 
     private final int loop;
+    private final long connection;
     private boolean answered;
 
-    SimCall(AbstractRequest body, int loop, Consumer<AbstractResponse> answer) {
+    SimCall(AbstractRequest body, int loop, long connection, Consumer<AbstractResponse> answer) {
         super(body, "sim", 1, LISTENER);
         this.loop = loop;
+        this.connection = connection;
         this.answer = answer;
+    }
+
+    @Override
+    public long connectionId() {
+        return connection;
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 
 /**
  * Simulates a connection between two processes: requests and responses arrive in order, or the connection ends. A
@@ -92,7 +93,7 @@ final class SimLink implements PeerLink {
             return;
         }
         pending.add(waiting);
-        Network.Fate drawn = sim.network().fate(from.id(), to);
+        Network.Fate drawn = sim.network().fate(from.id(), to, request.apiKey());
         Network.Fate fate = drawn == Network.Fate.TWICE ? Network.Fate.DELIVERED : drawn;
         long now = sim.queue().now();
         if (fate != Network.Fate.DELIVERED) {
@@ -100,14 +101,14 @@ final class SimLink implements PeerLink {
         }
         if (fate == Network.Fate.LATE) {
             lastArrival = Math.max(lastArrival, now + sim.network().lateness());
-            arriveAt(lastArrival, request, waiting, false);
+            arriveAt(lastArrival, request, waiting, fate);
             loop.later(sim.chance().delay(500, 20_000), () -> end("reset"));
         } else if (fate == Network.Fate.LOST) {
             // Everything that follows on this connection is lost too.
             lastArrival = Long.MAX_VALUE;
         } else if (lastArrival < Long.MAX_VALUE) {
             lastArrival = Math.max(lastArrival, now + sim.network().delay(from.id(), to));
-            arriveAt(lastArrival, request, waiting, fate == Network.Fate.DELIVERED);
+            arriveAt(lastArrival, request, waiting, fate);
         }
         sim.queue().after(REQUEST_TIMEOUT_MICROS, () -> {
             if (!waiting.done && from.alive()) {
@@ -116,7 +117,8 @@ final class SimLink implements PeerLink {
         });
     }
 
-    private void arriveAt(long at, AbstractRequest request, Pending waiting, boolean answered) {
+    private void arriveAt(long at, AbstractRequest request, Pending waiting, Network.Fate fate) {
+        boolean answered = fate == Network.Fate.DELIVERED || fate == Network.Fate.ANSWER_LATE;
         sim.queue().at(at, () -> {
             Process there = sim.machine(to).process();
             if (peer == null) {
@@ -126,6 +128,9 @@ final class SimLink implements PeerLink {
             if (there == null || !there.listening() || there != peer) {
                 loop.later(REFUSED_MICROS, () -> end("refused"));
                 return;
+            }
+            if (request instanceof WriteTxnMarkersRequest markers) {
+                sim.transactions().situations().markersArrive(to, markers);
             }
             there.serve(peerLoop, request, response -> {
                 AbstractResponse inMemory = inMemory(response);
@@ -137,6 +142,7 @@ final class SimLink implements PeerLink {
                 }
                 lastReturn =
                         Math.max(lastReturn, sim.queue().now() + sim.network().delay(to, from.id()));
+                lastReturn += fate == Network.Fate.ANSWER_LATE ? sim.network().lateness() : 0;
                 loop.at(lastReturn, () -> answered(waiting, inMemory));
             });
         });

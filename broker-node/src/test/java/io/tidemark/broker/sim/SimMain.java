@@ -53,9 +53,12 @@ public final class SimMain {
         long deleted = 0;
         long slowestRest = 0;
         long done = 0;
+        TransactionTally transactions = new TransactionTally();
         List<Long> failed = new ArrayList<>();
         for (long seed = first; minutes > 0 ? minutes(start) < minutes : done < count; seed++) {
-            Simulation.Outcome outcome = errors.watch(seed).run(lastEvents);
+            Simulation simulation = errors.watch(seed);
+            Simulation.Outcome outcome = simulation.run(lastEvents);
+            transactions.add(simulation);
             done++;
             events += outcome.events();
             faults += outcome.faults();
@@ -85,6 +88,7 @@ public final class SimMain {
                         outcome.digest());
             }
         }
+        transactions.lines().forEach(System.out::println);
         double seconds = (System.nanoTime() - start) / 1e9;
         System.out.printf(
                 "%s: %d seeds from %d, %d failed%s; %d events, %d faults, %d batches acknowledged, %d unclean elections, "

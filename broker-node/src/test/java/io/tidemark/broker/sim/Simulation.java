@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Simulates one cluster from one seed. Clients write and read while faults happen for a minute. Then all faults end,
@@ -19,8 +20,11 @@ final class Simulation {
     private static final long SECOND = 1_000_000;
     private static final long FAULTS_FROM = 3 * SECOND;
     private static final long HEAL_AT = 56 * SECOND;
-    private static final long WRITE_UNTIL = 60 * SECOND;
-    private static final long REST_BY = 100 * SECOND;
+    private static final long BRIEF_HEAL_AT = 17 * SECOND;
+    /** Longer than a message can be late. */
+    private static final long WRITE_AFTER_HEAL = 4 * SECOND;
+
+    private static final long REST_AFTER_HEAL = 44 * SECOND;
     private static final long LOOK_EVERY = SECOND / 5;
     /** A consumer may first have to find the leader and the log start. */
     private static final long SERVED_WITHIN = 10 * SECOND;
@@ -70,6 +74,12 @@ final class Simulation {
     /** From this seed on, machines become slow instead, and leaders look for them; odd seeds acknowledge only synced records. */
     static final long SLOW_FROM = 3_000_000_000L;
 
+    /** From this seed on, clients use transactions, and runs are short. */
+    static final long TRANSACTIONS_FROM = 4_000_000_000L;
+
+    /** From this seed on, runs with transactions have the usual length and all the usual clients, too. */
+    static final long MIXED_FROM = 5_000_000_000L;
+
     /** How often a slow follower has left an ISR, and how often a slow leader has. */
     int slowFollowers;
 
@@ -94,6 +104,10 @@ final class Simulation {
     private final Controllers controllers;
     private final List<Machine> machines = new ArrayList<>();
     private final Operator operator;
+    /** Null unless the seed has transactions. */
+    private final TransactionalWork transactions;
+
+    private final long healAt;
     private final List<Producer> producers = new ArrayList<>();
     private final List<Consumer> consumers = new ArrayList<>();
     private final List<Acknowledged> ledger = new ArrayList<>();
@@ -108,20 +122,32 @@ final class Simulation {
 
     /** @param faulty false for a cluster without faults */
     Simulation(long seed, boolean faulty) {
-        this(seed, null, faulty ? UnaryOperator.identity() : Profile::quiet);
+        this(seed, null, null, faulty ? UnaryOperator.identity() : Profile::quiet);
     }
 
     /** Creates the cluster of that seed, with one kind of crash as the only fault. */
     Simulation(long seed, Trial trial) {
-        this(seed, trial, drawn -> drawn.of(trial));
+        this(seed, trial, null, drawn -> drawn.of(trial));
     }
 
-    private Simulation(long seed, Trial trial, UnaryOperator<Profile> change) {
+    /** Creates a cluster with transactions, in which this plot is the only fault. */
+    Simulation(long seed, Plot plot) {
+        this(TRANSACTIONS_FROM + seed, null, plot, drawn -> drawn.quiet().withMinIsr(2));
+    }
+
+    private Simulation(long seed, Trial trial, Plot plot, UnaryOperator<Profile> change) {
         this.seed = seed;
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
+        this.healAt = brief() ? BRIEF_HEAL_AT : HEAL_AT;
+        this.transactions = seed < TRANSACTIONS_FROM
+                ? null
+                : new TransactionalWork(
+                        this,
+                        plot == null ? TransactionProfile.of(chance.fork()) : TransactionProfile.of(plot),
+                        chance.fork());
         Profile drawn = Profile.of(chance.fork(), compacts() || decays());
-        this.profile = change.apply(slows() ? drawn.calmer(seed % 2 == 1) : drawn);
+        this.profile = change.apply(slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn);
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
         this.controllers = new Controllers(queue, trace, chance.fork(), checks);
@@ -147,20 +173,41 @@ final class Simulation {
         return trial;
     }
 
+    /** Returns null unless the seed has transactions. */
+    TransactionalWork transactions() {
+        return transactions;
+    }
+
+    long wallMs() {
+        return WALL_START_MS + queue.now() / 1000;
+    }
+
+    private boolean brief() {
+        return seed >= TRANSACTIONS_FROM && seed < MIXED_FROM;
+    }
+
+    boolean compacts(String topic) {
+        return compacts() || Topic.isInternal(topic);
+    }
+
+    /** True if the topics of the clients are compacted. */
     boolean compacts() {
+        if (transactions != null) {
+            return transactions.profile().compacted();
+        }
         return decays() ? seed % 2 == 1 : seed >= COMPACTED_FROM && !slows();
     }
 
     boolean decays() {
-        return seed >= DECAY_FROM && !slows();
+        return seed >= DECAY_FROM && seed < SLOW_FROM;
     }
 
     boolean slows() {
-        return seed >= SLOW_FROM;
+        return seed >= SLOW_FROM && seed < TRANSACTIONS_FROM;
     }
 
     boolean faultsGoOn() {
-        return queue.now() < HEAL_AT;
+        return queue.now() < healAt;
     }
 
     Profile profile() {
@@ -204,11 +251,11 @@ final class Simulation {
 
     /** Starts clients for a topic that was just created, unless it is the permanent one. */
     void topicCreated(TopicState created) {
-        if (!created.name().equals(Operator.TOPIC)) {
+        if (!created.name().equals(Operator.TOPIC) && !Topic.isInternal(created.name())) {
             queue.after(0, () -> {
                 if (writing) {
                     nextClient = Math.max(nextClient, FIRST_LATER_CLIENT);
-                    startClients(created, 2);
+                    startClients(created, Math.min(2, profile.producers()));
                 }
             });
         }
@@ -251,19 +298,25 @@ final class Simulation {
 
     private void play() {
         machines.forEach(Machine::start);
-        queue.after(SECOND / 2, operator::createTopic);
+        // Topics with fewer replicas cannot be created while their broker is still starting.
+        queue.after(transactions == null ? SECOND / 2 : 2 * SECOND, operator::createTopic);
         until(FAULTS_FROM);
         if (topic() == null) {
             until(FAULTS_FROM + 5 * SECOND);
+        }
+        if (transactions != null) {
+            transactions.prepare();
+            until(queue.now() + LOOK_EVERY);
+            transactions.begin();
         }
         startClients(topic(), profile.producers());
         operator.begin();
         if (slows()) {
             new SlowMachines(this, chance.fork()).next();
         }
-        until(HEAL_AT);
+        until(healAt);
         operator.heal();
-        until(WRITE_UNTIL);
+        until(healAt + WRITE_AFTER_HEAL);
         writing = false;
         producers.forEach(Producer::stop);
         consumers.forEach(Consumer::stop);
@@ -271,6 +324,7 @@ final class Simulation {
         if (checks.breach() == null) {
             List<Process> atRest = processes();
             checkReaders();
+            checkTransactions();
             if (!processes().equals(atRest)) {
                 throw new Violation("stays at rest", "a broker ended while nothing but readers asked for anything");
             }
@@ -324,7 +378,8 @@ final class Simulation {
 
     private void rest() {
         String missing = "never looked";
-        while (checks.breach() == null && queue.now() < REST_BY) {
+        String hanging = null;
+        while (checks.breach() == null && queue.now() < healAt + REST_AFTER_HEAL) {
             until(queue.now() + LOOK_EVERY);
             if (!producers.stream().allMatch(Producer::idle)) {
                 missing = "a producer waits";
@@ -333,13 +388,15 @@ final class Simulation {
             } else {
                 missing = convergence.missing();
             }
-            if (missing == null) {
-                restMicros = queue.now() - HEAL_AT;
+            hanging = missing == null && transactions != null ? transactions.hanging() : null;
+            if (missing == null && hanging == null) {
+                restMicros = queue.now() - healAt;
                 return;
             }
         }
         if (checks.breach() == null) {
-            checks.breached(new Violation("comes to rest", missing));
+            checks.breached(
+                    missing == null ? new Violation("none hangs", hanging) : new Violation("comes to rest", missing));
         }
     }
 
@@ -360,6 +417,21 @@ final class Simulation {
             until(queue.now() + LOOK_EVERY);
         }
         readers.forEach(Consumer::stop);
+    }
+
+    /** T4.1, T4.3: every replica serves exactly the committed records. */
+    private void checkTransactions() {
+        if (transactions == null || checks.breach() != null) {
+            return;
+        }
+        transactions.checkAtRest();
+        long by = queue.now() + SERVED_WITHIN;
+        while (checks.breach() == null && !transactions.readersIdle()) {
+            if (queue.now() >= by) {
+                throw new Violation("readers", transactions.readers() + ": not all have read to the end");
+            }
+            until(queue.now() + LOOK_EVERY);
+        }
     }
 
     /** True unless the partition was deleted since. */

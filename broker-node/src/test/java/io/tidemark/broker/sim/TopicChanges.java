@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** Creates and deletes a second topic again and again, under the same name but each time with a new id. */
 final class TopicChanges {
-    private static final String NAME = "u";
+    static final String NAME = "u";
     private static final int REPLICAS = 3;
 
     private final Simulation sim;

@@ -1,0 +1,34 @@
+package io.tidemark.broker.sim;
+
+import io.tidemark.model.PartitionId;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** One transaction as its application sees it. Each of its records carries its number. */
+final class ClientTransaction {
+    final int number;
+    final String id;
+    final Identity producer;
+    final boolean newClient;
+
+    /** The outcome that the client has asked for, true for a commit; null before its EndTxn. */
+    Boolean asked;
+
+    /** The same transaction in the log of its coordinator; null until that is known. */
+    StateHistory.Run run;
+
+    /** Its records in each partition that has exposed any. */
+    final Map<PartitionId, TransactionScan.Span> spans = new TreeMap<>();
+
+    ClientTransaction(int number, String id, Identity producer, boolean newClient) {
+        this.number = number;
+        this.id = id;
+        this.producer = producer;
+        this.newClient = newClient;
+    }
+
+    @Override
+    public String toString() {
+        return "x" + number + " (" + id + " " + producer + (newClient ? " new)" : " old)");
+    }
+}

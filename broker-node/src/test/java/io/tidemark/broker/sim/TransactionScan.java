@@ -1,0 +1,192 @@
+package io.tidemark.broker.sim;
+
+import io.tidemark.broker.log.LogName;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+
+/** Finds the transactions of one partition by a scan of its exposed batches. Replicas and readers must agree. */
+final class TransactionScan {
+    static final long OPEN = Long.MAX_VALUE;
+
+    /** The batches of one producer id from one marker to the next. */
+    static final class Span {
+        final long producerId;
+        final ClientTransaction owner;
+        final List<PartitionHistory.Batch> batches = new ArrayList<>();
+
+        /** The offset of the marker that has ended it. */
+        long marker = OPEN;
+
+        boolean committed;
+
+        /** When the marker was exposed, in microseconds. */
+        long endedAt;
+
+        private Span(long producerId, ClientTransaction owner) {
+            this.producerId = producerId;
+            this.owner = owner;
+        }
+
+        long first() {
+            return batches.get(0).base();
+        }
+
+        PartitionHistory.Batch last() {
+            return batches.get(batches.size() - 1);
+        }
+
+        boolean aborted() {
+            return marker != OPEN && !committed;
+        }
+
+        @Override
+        public String toString() {
+            String end = marker == OPEN ? "open" : (committed ? "committed at " : "aborted at ") + marker;
+            return owner + " from " + first() + ", " + end;
+        }
+    }
+
+    private record Place(long offset, int epoch) {}
+
+    final PartitionHistory history;
+    final LogName name;
+    private final TransactionChecks checks;
+    private final Map<Place, BatchContent> contents = new HashMap<>();
+    private final List<Span> spans = new ArrayList<>();
+    private final Map<Long, Span> open = new HashMap<>();
+    private final Map<Long, Span> byOffset = new HashMap<>();
+    private long end;
+    private int losses;
+
+    /** The highest log start offset of any replica so far: a replica need not know of the batches below it. */
+    private long highestStart;
+
+    TransactionScan(TransactionChecks checks, PartitionHistory history, LogName name) {
+        this.checks = checks;
+        this.history = history;
+        this.name = name;
+    }
+
+    /** Receives each batch of each replica. The first to have a batch is its leader, so compaction has not seen it. */
+    void stored(int broker, PartitionHistory.Batch batch, ByteBuffer bytes) {
+        Place place = new Place(batch.base(), batch.epoch());
+        if (!contents.containsKey(place)) {
+            BatchContent content = BatchContent.of(name.topic(), bytes);
+            contents.put(place, content);
+            // An old client names its topic, so its batch may reach a later topic of that name.
+            boolean byName =
+                    content instanceof BatchContent.Data data && !checks.transaction(data.transaction()).newClient;
+            if (byName || content instanceof BatchContent.End || content instanceof BatchContent.States) {
+                history.sent((int) batch.checksum());
+            }
+            checks.written(this, broker, batch, content);
+        }
+    }
+
+    BatchContent content(PartitionHistory.Batch batch) {
+        return contents.get(new Place(batch.base(), batch.epoch()));
+    }
+
+    /** Scans the batches that were exposed since the last call. Starts again after an unclean election. */
+    void catchUp() {
+        if (losses != history.losses()) {
+            losses = history.losses();
+            spans.clear();
+            open.clear();
+            byOffset.clear();
+            end = 0;
+        }
+        if (end < history.end()) {
+            history.exposed(end, history.end()).forEach(this::scan);
+            end = history.end();
+        }
+    }
+
+    private void scan(PartitionHistory.Batch batch) {
+        BatchContent content = content(batch);
+        if (content instanceof BatchContent.Data data) {
+            ClientTransaction owner = checks.transaction(data.transaction());
+            Span span = open.computeIfAbsent(batch.producer(), id -> new Span(id, owner));
+            if (span.batches.isEmpty()) {
+                spans.add(span);
+            }
+            span.batches.add(batch);
+            LongStream.range(batch.base(), batch.next()).forEach(offset -> byOffset.put(offset, span));
+            checks.dataExposed(this, owner, span);
+        } else if (content instanceof BatchContent.End marker) {
+            Span span = open.remove(batch.producer());
+            if (span != null) {
+                span.marker = batch.base();
+                span.committed = marker.commit();
+            }
+            checks.markerExposed(this, batch, marker, span);
+        } else if (content instanceof BatchContent.States states) {
+            states.records().forEach(record -> checks.stateExposed(record, batch.epoch()));
+        }
+    }
+
+    /** True unless the topic was deleted or an unclean election has lost records. */
+    boolean intact() {
+        return history.losses() == 0 && !history.deleted();
+    }
+
+    List<Span> spans() {
+        return spans;
+    }
+
+    /** Returns null for the offset of a marker or of a record without a transaction. */
+    Span spanAt(long offset) {
+        return byOffset.get(offset);
+    }
+
+    /** Returns null if the producer has no open transaction here. */
+    Span openOf(long producerId) {
+        return open.get(producerId);
+    }
+
+    long highestStart() {
+        return highestStart;
+    }
+
+    void startsAt(long logStart) {
+        highestStart = Math.max(highestStart, logStart);
+    }
+
+    /**
+     * T3.9: returns the first offset from {@code logStart} on that has no exposed marker below {@code limit}.
+     *
+     * @param compactedTo below this offset, compaction may have turned committed batches into plain ones (G1.21)
+     */
+    long firstUnstable(long logStart, long compactedTo, long limit) {
+        long stable = Long.MAX_VALUE;
+        for (Span span : spans) {
+            if (span.marker >= limit) {
+                long from = span.committed ? Math.max(logStart, compactedTo) : logStart;
+                for (PartitionHistory.Batch batch : span.batches) {
+                    stable = batch.base() >= from ? Math.min(stable, batch.base()) : stable;
+                }
+            }
+        }
+        return stable;
+    }
+
+    /**
+     * T3.19: returns the key by which compaction may replace the record at that place. Nothing replaces a marker or a
+     * record without an outcome, and an aborted record, for which this returns null, replaces nothing.
+     */
+    String compactionKey(PartitionHistory.Batch original, String key) {
+        BatchContent content = content(original);
+        if (content instanceof BatchContent.Plain || content instanceof BatchContent.States) {
+            return key;
+        }
+        Span span = original.equals(history.exposedAt(original.base())) ? spanAt(original.base()) : null;
+        if (span == null || span.marker == OPEN) {
+            return "offset " + original.base();
+        }
+        return span.committed ? key : null;
+    }
+}

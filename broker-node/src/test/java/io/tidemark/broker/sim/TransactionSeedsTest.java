@@ -1,0 +1,80 @@
+package io.tidemark.broker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs a few seeds with transactions, and each plot alone. scripts/dev/sim.sh --transactions runs more. */
+@Tag("cluster")
+class TransactionSeedsTest {
+    private static final int SEEDS = 24;
+    private static ErrorLog errors;
+
+    @BeforeAll
+    static void listen() {
+        errors = new ErrorLog();
+    }
+
+    @AfterAll
+    static void stopListening() {
+        errors.close();
+    }
+
+    @Test
+    void transactionsKeepTheirPromises() {
+        long committed = 0;
+        long aborted = 0;
+        for (long seed = Simulation.TRANSACTIONS_FROM; seed < Simulation.TRANSACTIONS_FROM + SEEDS; seed++) {
+            TransactionalWork work = holds(new Simulation(seed), "scripts/dev/sim.sh --seed " + seed);
+            committed += work.decided(true);
+            aborted += work.decided(false);
+        }
+        assertThat(committed).isGreaterThan(10 * SEEDS);
+        assertThat(aborted).isGreaterThan(3 * SEEDS);
+    }
+
+    @Test
+    void sameSeedGivesTheSameRun() {
+        Simulation.Outcome one = errors.watch(Simulation.TRANSACTIONS_FROM).run(0);
+        Simulation.Outcome two = errors.watch(Simulation.TRANSACTIONS_FROM).run(0);
+        assertThat(two.digest()).isEqualTo(one.digest());
+    }
+
+    /** A change of the brokers changes what a seed does, so a plot gets further seeds until it has reached all. */
+    @ParameterizedTest
+    @EnumSource(Plot.class)
+    void plotReachesItsSituations(Plot plot) {
+        Set<Situation> missing = new TreeSet<>(plot.aims());
+        int seed = 0;
+        do {
+            Simulation simulation = new Simulation(++seed, plot);
+            missing.removeAll(holds(simulation, plot + " with seed " + seed).situations().reached());
+        } while (!missing.isEmpty() && seed < SEEDS);
+        assertThat(missing).isEmpty();
+    }
+
+    /** TX15, TX16. */
+    @Test
+    void withoutFaultsNoProducerIsToldToWait() {
+        TransactionalWork work = holds(new Simulation(1, Plot.BACK_TO_BACK), "back to back");
+        assertThat(work.situations().reached())
+                .contains(Situation.TX15_REQUEST_WHILE_ENDING)
+                .doesNotContain(Situation.TOLD_TO_WAIT);
+    }
+
+    private static TransactionalWork holds(Simulation simulation, String name) {
+        errors.watch(simulation);
+        Simulation.Outcome outcome = simulation.run(SimulationTest.LAST_EVENTS);
+        assertThat(outcome.breach())
+                .as("%s%n%s", name, String.join("\n", outcome.last()))
+                .isNull();
+        return simulation.transactions();
+    }
+}
