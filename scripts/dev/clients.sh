@@ -1,13 +1,16 @@
 #!/usr/bin/env bash
-# Runs the same steps with every client (Java, kcat, kafka-python, kafkajs) against a cluster, and writes the table of
-# clients and features.
+# Runs the same steps with every client (Java, kcat, confluent-kafka, kafka-python, kafkajs) against a cluster, and
+# writes the tables of clients and features.
 #
-# usage: scripts/dev/clients.sh [--install] [--out FILE] [--omit CLIENT,...]
+# usage: scripts/dev/clients.sh [--install] [--out FILE] [--omit CLIENT,...] [--newer-python DIR]
 #
 #   --install         only installs the clients of other languages, and what else the tests need
 #                     (scripts/dev/test-software.sh)
 #   --out FILE        where the table goes (default docs/CLIENTS.md)
-#   --omit CLIENT,... leaves out kcat, kafka-python or kafkajs
+#   --omit CLIENT,... leaves out kcat, confluent-kafka, kafka-python, kafkajs or java-3
+#   --newer-python DIR
+#                     also runs the transactions with the kafka-python in DIR, the parent of its folder "kafka".
+#                     Debian's version has no transactions; 2.2 and later have. docs/CLIENTS.md is made so
 #
 # The test RealClientsTest does the work; its exit status is this script's.
 set -euo pipefail
@@ -16,6 +19,7 @@ source "$(dirname "$0")/../lib.sh"
 
 out=$ROOT/docs/CLIENTS.md
 omit=
+newer=
 install=no
 while [[ $# -gt 0 ]]; do
   case $1 in
@@ -23,6 +27,7 @@ while [[ $# -gt 0 ]]; do
     --install) install=yes; shift ;;
     --out) [[ $# -ge 2 ]] || die "$1 needs a value"; out=$2; shift 2 ;;
     --omit) [[ $# -ge 2 ]] || die "$1 needs a value"; omit=$2; shift 2 ;;
+    --newer-python) [[ -d ${2:-}/kafka ]] || die "$1 needs a folder"; newer=$(cd "$2" && pwd); shift 2 ;;
     *) die "unknown argument $1 (--help explains)" ;;
   esac
 done
@@ -35,5 +40,5 @@ mkdir -p "$(dirname "$out")"
 out=$(cd "$(dirname "$out")" && pwd)/$(basename "$out")
 cd "$ROOT"
 mvn -B -q -Dstyle.color=never -pl broker-node -am test -Dtest=RealClientsTest -Dsurefire.failIfNoSpecifiedTests=false \
-  "-Dtidemark.clients.table=$out" "-Dtidemark.clients.omit=$omit"
+  "-Dtidemark.clients.table=$out" "-Dtidemark.clients.omit=$omit" "-Dtidemark.clients.newer-python=$newer"
 echo "the table is in $out"

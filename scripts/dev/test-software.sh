@@ -9,16 +9,18 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$0")/../lib.sh"
 
-NAMES=(git kcat kafka-python kafkajs hosts sshd slow-disks small-disks faketime browser prometheus)
+NAMES=(git kcat kafka-python confluent-kafka kafkajs java-3 hosts sshd slow-disks small-disks faketime
+  browser prometheus)
 KAFKAJS_VERSION=2.2.4
+JAVA_3_VERSION=3.9.1
 # Not below target: "mvn clean" must not remove it.
-JS=$ROOT/.clients
+CLIENTS=$ROOT/.clients
 MISSING=1
 NOT_ALLOWED=2
 
 has_kafkajs() {
   command -v node >/dev/null \
-    && [[ $(sed -n 's/^ *"version": "\(.*\)",*$/\1/p' "$JS/node_modules/kafkajs/package.json" 2>/dev/null) == "$KAFKAJS_VERSION" ]]
+    && [[ $(sed -n 's/^ *"version": "\(.*\)",*$/\1/p' "$CLIENTS/node_modules/kafkajs/package.json" 2>/dev/null) == "$KAFKAJS_VERSION" ]]
 }
 
 has_fusepy() {
@@ -52,7 +54,9 @@ check() {
     git) command -v git >/dev/null || return $MISSING ;;
     kcat) command -v kcat >/dev/null || return $MISSING ;;
     kafka-python) /usr/bin/python3 -c 'import kafka' 2>/dev/null || return $MISSING ;;
+    confluent-kafka) /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || return $MISSING ;;
     kafkajs) has_kafkajs || return $MISSING ;;
+    java-3) [[ -s $CLIENTS/java-3/kafka-clients.jar ]] || return $MISSING ;;
     hosts)
       command -v ip >/dev/null && /usr/bin/python3 -c 'import socket' 2>/dev/null || return $MISSING
       can_make_hosts || return $NOT_ALLOWED
@@ -87,11 +91,20 @@ install_prometheus() {
   rm -r "$directory"
 }
 
+# Kafka's last Java client whose transactions all have one epoch.
+install_java_3() {
+  require_maven
+  mkdir -p "$CLIENTS/java-3"
+  (cd "$CLIENTS/java-3" && mvn -B -q -Dstyle.color=never org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy \
+    "-Dartifact=org.apache.kafka:kafka-clients:$JAVA_3_VERSION" -Dmdep.stripVersion "-DoutputDirectory=$PWD")
+}
+
 install_all() {
   local packages=()
   check git || packages+=(git)
   check kcat || packages+=(kcat)
   check kafka-python || packages+=(python3-kafka)
+  check confluent-kafka || packages+=(python3-confluent-kafka)
   command -v node >/dev/null || packages+=(nodejs)
   command -v npm >/dev/null || packages+=(npm)
   command -v ip >/dev/null || packages+=(iproute2)
@@ -106,9 +119,10 @@ install_all() {
   fi
   check prometheus || install_prometheus
   if ! has_kafkajs; then
-    mkdir -p "$JS"
-    npm install --silent --no-audit --no-fund --no-package-lock --prefix "$JS" "kafkajs@$KAFKAJS_VERSION"
+    mkdir -p "$CLIENTS"
+    npm install --silent --no-audit --no-fund --no-package-lock --prefix "$CLIENTS" "kafkajs@$KAFKAJS_VERSION"
   fi
+  check java-3 || install_java_3
 }
 
 case ${1:-} in

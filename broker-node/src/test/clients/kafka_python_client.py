@@ -6,6 +6,7 @@ import time
 
 from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import ConfigResource, ConfigResourceType, NewTopic
+from kafka.structs import OffsetAndMetadata
 
 PARTITIONS = 6
 PATIENCE_S = 90
@@ -226,6 +227,44 @@ def delete(topic, name):
     while topic in admin.list_topics():
         check(time.time() < deadline, "still there")
     admin.close()
+
+
+def transactional(name):
+    if "transactional_id" not in KafkaProducer.DEFAULT_CONFIG:
+        lacks("this version has no transactions")
+    source = KafkaProducer(bootstrap_servers=bootstrap, transactional_id=name)
+    source.init_transactions()
+    return source
+
+
+def transact(topic):
+    source = transactional(topic)
+    for first, end in ((0, source.commit_transaction), (100, source.abort_transaction),
+                       (200, source.commit_transaction)):
+        source.begin_transaction()
+        for future in [source.send(topic, value=b"%d" % i, partition=i % 2) for i in range(first, first + 100)]:
+            future.get(timeout=PATIENCE_S)
+        end()
+    source.close()
+
+
+def offsets(topic, name):
+    source = transactional(name)
+    for offset, end in ((7, source.commit_transaction), (9, source.abort_transaction)):
+        source.begin_transaction()
+        source.send_offsets_to_transaction({TopicPartition(topic, 0): OffsetAndMetadata(offset, "", -1)}, name)
+        end()
+    source.close()
+
+
+def committed(topic, count):
+    if "isolation_level" not in KafkaConsumer.DEFAULT_CONFIG:
+        lacks("this version has no `read_committed`")
+    source = consumer(isolation_level="read_committed")
+    source.assign(partitions(topic)[:2])
+    by_key, _ = read(source, lambda n: n >= int(count))
+    check(sorted(by_key[None]) == list(range(int(count))), "read %s" % by_key)
+    source.close()
 
 
 if __name__ == "__main__":

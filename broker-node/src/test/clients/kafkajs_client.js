@@ -31,6 +31,12 @@ async function withAdmin (work) {
   try { return await work(admin) } finally { await admin.disconnect() }
 }
 
+async function withTransactions (transactionalId, work) {
+  const producer = kafka.producer({ transactionalId, idempotent: true, maxInFlightRequests: 1, retry })
+  await producer.connect()
+  try { return await work(producer) } finally { await producer.disconnect() }
+}
+
 const steps = {
   create: topic => withAdmin(admin => admin.createTopics({
     waitForLeaders: true,
@@ -174,7 +180,35 @@ const steps = {
     await admin.deleteGroups([groupId])
     await admin.deleteTopics({ topics: [topic] })
     await until(async () => !(await admin.listTopics()).includes(topic), () => 'still there')
-  })
+  }),
+
+  transact: topic => withTransactions(topic, async producer => {
+    for (const [first, end] of [[0, 'commit'], [100, 'abort'], [200, 'commit']]) {
+      const transaction = await producer.transaction()
+      const messages = Array.from({ length: 100 }, (_, i) => ({ partition: i % 2, value: String(first + i) }))
+      await transaction.send({ topic, messages })
+      await transaction[end]()
+    }
+  }),
+
+  offsets: (topic, consumerGroupId) => withTransactions(consumerGroupId, async producer => {
+    for (const [offset, end] of [['7', 'commit'], ['9', 'abort']]) {
+      const transaction = await producer.transaction()
+      await transaction.sendOffsets({ consumerGroupId, topics: [{ topic, partitions: [{ partition: 0, offset }] }] })
+      await transaction[end]()
+    }
+  }),
+
+  async committed (topic, count) {
+    const values = []
+    const consumer = kafka.consumer({ groupId: `${topic}-kafkajs`, readUncommitted: false, maxWaitTimeInMs: 200 })
+    await consumer.connect()
+    await consumer.subscribe({ topic, fromBeginning: true })
+    await consumer.run({ eachMessage: async ({ message }) => { values.push(Number(message.value)) } })
+    await until(() => values.length >= Number(count), () => `read only ${values}`)
+    await consumer.disconnect()
+    check(values.length === Number(count) && values.sort((a, b) => a - b).every((v, i) => v === i), `read ${values}`)
+  }
 }
 
 steps[step](...args).then(() => process.exit(0), error => {

@@ -118,5 +118,11 @@ case $step in
     ;;
   groups) lacks "kcat does not show groups" ;;
   delete) lacks "kcat has no administration" ;;
+  transact) lacks "kcat aborts only when it is interrupted" ;;
+  offsets) lacks "kcat sends no offsets to a transaction" ;;
+  committed)
+    run -C -t "$1" -o beginning -e -q -X isolation.level=read_committed -f '%s\n' | sort -n >"$work/read"
+    seq 0 $(($2 - 1)) | cmp -s - "$work/read" || fail "read $(xargs <"$work/read")"
+    ;;
   *) fail "there is no step $step" ;;
 esac 3>&1

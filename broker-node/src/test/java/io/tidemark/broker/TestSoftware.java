@@ -17,7 +17,10 @@ public enum TestSoftware {
     GIT("git"),
     KCAT("kcat"),
     KAFKA_PYTHON("kafka-python"),
+    CONFLUENT_KAFKA("confluent-kafka"),
     KAFKAJS("kafkajs"),
+    /** Kafka's Java client in version 3. */
+    JAVA_3("java-3"),
     /** Network namespaces, which stand for hosts. */
     HOSTS("hosts"),
     SSHD("sshd"),

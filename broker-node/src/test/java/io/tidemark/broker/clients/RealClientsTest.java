@@ -1,17 +1,13 @@
 package io.tidemark.broker.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.tidemark.broker.TestSoftware;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.quorum.ratis.QuorumHarness;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,20 +25,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The same script of work with every client. A client that is missing is skipped, and so is one that the system
- * property {@code tidemark.clients.omit} names (a list of kcat, kafka-python, kafkajs). {@code tidemark.clients.table} names a file for the table of client and feature;
- * {@code scripts/dev/clients.sh} makes {@code docs/CLIENTS.md} so.
+ * The same script of work with every client of {@link InstalledClients}. The system property
+ * {@code tidemark.clients.table} names a file for the tables of client and feature; {@code scripts/dev/clients.sh}
+ * makes {@code docs/CLIENTS.md} so.
  */
 @Tag("machine")
 class RealClientsTest {
     private static final int RECORDS = 10_000;
     private static final int STEADY = 1_500;
-    private static final Path PROGRAMS = Path.of("src/test/clients").toAbsolutePath();
-    private static final Set<String> OMITTED = Set.copyOf(
-            Arrays.asList(System.getProperty("tidemark.clients.omit", "").split(",")));
-
-    private static final Map<String, TestSoftware> NEEDED = Map.of(
-            "kcat", TestSoftware.KCAT, "kafka-python", TestSoftware.KAFKA_PYTHON, "kafkajs", TestSoftware.KAFKAJS);
 
     /** Rows of the table by what they show, in the order of work. */
     private static final Map<String, String> FEATURES = new LinkedHashMap<>();
@@ -63,7 +53,24 @@ class RealClientsTest {
         FEATURES.put("delete", "delete topic and group");
     }
 
-    private static final Map<String, Map<String, Outcome>> RESULTS = new LinkedHashMap<>();
+    private static final ClientTable WORK = new ClientTable();
+    private static final ClientTable TRANSACTIONS = new ClientTable();
+    private static final String PAGE = """
+            # Clients
+
+            Made by `scripts/dev/clients.sh`: the same script of work with every client, against three controllers
+            and three brokers. The programs are in `broker-node/src/test/clients`; `RealClientsTest` runs them.
+
+            %s
+            ## Transactions
+
+            Java 4 raises its producer epoch with every transaction (KIP-890). The other clients keep one epoch, and
+            add each partition to the transaction themselves.
+
+            %s
+            `scripts/dev/librdkafka-tests.sh` runs librdkafka's own tests of transactions. The tests of kafkajs are
+            not run: its npm package does not contain them.
+            """;
 
     @TempDir
     private static Path root;
@@ -90,7 +97,7 @@ class RealClientsTest {
         cluster.close();
         String table = System.getProperty("tidemark.clients.table", "");
         if (!table.isEmpty()) {
-            Files.writeString(Path.of(table), table());
+            Files.writeString(Path.of(table), PAGE.formatted(WORK, TRANSACTIONS));
         }
     }
 
@@ -101,19 +108,33 @@ class RealClientsTest {
     @ParameterizedTest
     @MethodSource("clients")
     void doesItsWork(String which) throws Exception {
-        assumeFalse(OMITTED.contains(which), which + " is left out by tidemark.clients.omit");
-        if (NEEDED.containsKey(which)) {
-            TestSoftware.require(NEEDED.get(which));
-        }
-        RealClient client = client(which);
-        Map<String, Outcome> outcomes = new LinkedHashMap<>();
-        RESULTS.put(client.name(), outcomes);
+        RealClient client = InstalledClients.require(which);
         String topic = "work-" + which;
         String group = "group-" + which;
-        for (String feature : FEATURES.keySet()) {
-            outcomes.put(feature, run(client, feature, topic, group));
+        for (Map.Entry<String, String> feature : FEATURES.entrySet()) {
+            WORK.put(client, feature.getValue(), run(client, feature.getKey(), topic, group));
         }
-        assertThat(outcomes.values()).noneMatch(outcome -> outcome.kind() == Outcome.Kind.FAILED);
+        assertThat(WORK.failures(client)).isEmpty();
+        assertThat(cluster.fatal()).isEmpty();
+    }
+
+    static Stream<String> transactionalClients() {
+        return Stream.of("java-4", "java-3", "kcat", "confluent-kafka", "kafka-python", "newer-python", "kafkajs")
+                .filter(which -> !which.equals("newer-python") || !InstalledClients.NEWER_PYTHON.isEmpty());
+    }
+
+    /** T4.1, T4.3, TX27. */
+    @ParameterizedTest
+    @MethodSource("transactionalClients")
+    void writesAndReadsTransactions(String which) throws Exception {
+        RealClient client = InstalledClients.require(which);
+        try (TransactionSteps steps = new TransactionSteps(cluster.bootstrap(), client, "transactions-" + which)) {
+            TRANSACTIONS.put(client, "commit, abort, commit", steps.transact());
+            TRANSACTIONS.put(client, "offsets in a committed and in an aborted transaction", steps.offsets());
+            TRANSACTIONS.put(
+                    client, "`read_committed` past aborted records and markers that end nothing", steps.committed());
+        }
+        assertThat(TRANSACTIONS.failures(client)).isEmpty();
         assertThat(cluster.fatal()).isEmpty();
     }
 
@@ -226,85 +247,5 @@ class RealClientsTest {
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    private static RealClient client(String which) throws Exception {
-        return switch (which) {
-            case "java-classic" -> new JavaClient("classic");
-            case "java-consumer" -> new JavaClient("consumer");
-            case "kcat" ->
-                new ProgramClient(
-                        "kcat " + version("Version ([0-9.]+).*librdkafka ([0-9.]+)", "kcat", "-V"),
-                        List.of("bash", PROGRAMS.resolve("kcat_client.sh").toString()),
-                        Map.of());
-            case "kafka-python" -> {
-                String python = System.getProperty("tidemark.clients.python", "/usr/bin/python3");
-                yield new ProgramClient(
-                        "kafka-python " + version("(.*)", python, "-c", "import kafka; print(kafka.__version__)"),
-                        List.of(
-                                python,
-                                PROGRAMS.resolve("kafka_python_client.py").toString()),
-                        Map.of());
-            }
-            case "kafkajs" -> {
-                Path module = Path.of(
-                                System.getProperty("tidemark.clients.kafkajs", "../.clients/node_modules/kafkajs"))
-                        .toAbsolutePath();
-                yield new ProgramClient(
-                        "kafkajs " + version("(.*)", "node", "-p", "require('" + module + "/package.json').version"),
-                        List.of("node", PROGRAMS.resolve("kafkajs_client.js").toString()),
-                        Map.of("KAFKAJS_PATH", module.toString()));
-            }
-            default -> throw new IllegalArgumentException(which);
-        };
-    }
-
-    /** The groups of {@code pattern} in what the command prints; fails if the client is not installed. */
-    private static String version(String pattern, String... command) throws Exception {
-        String hint = String.join(" ", command) + " must run";
-        try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            var matcher = java.util.regex.Pattern.compile(pattern, java.util.regex.Pattern.DOTALL)
-                    .matcher(output.strip());
-            assertThat(process.waitFor() == 0 && matcher.find())
-                    .as("%s; it printed: %s", hint, output)
-                    .isTrue();
-            return matcher.groupCount() == 1 ? matcher.group(1) : matcher.group(1) + ", librdkafka " + matcher.group(2);
-        } catch (IOException e) {
-            throw new AssertionError(hint, e);
-        }
-    }
-
-    private static String table() {
-        StringBuilder table = new StringBuilder("# Clients\n\n"
-                + "Made by `scripts/dev/clients.sh`: the same script of work with every client, against three"
-                + " controllers and three\n"
-                + "brokers. The programs are in `broker-node/src/test/clients`; `RealClientsTest` runs them.\n\n");
-        table.append("| |");
-        RESULTS.keySet().forEach(name -> table.append(' ').append(name).append(" |"));
-        table.append("\n| --- |").append(" --- |".repeat(RESULTS.size())).append('\n');
-        FEATURES.forEach((feature, label) -> {
-            table.append("| ").append(label).append(" |");
-            RESULTS.values()
-                    .forEach(outcomes -> table.append(' ')
-                            .append(cell(outcomes.get(feature)))
-                            .append(" |"));
-            table.append('\n');
-        });
-        return table.toString();
-    }
-
-    private static String cell(Outcome outcome) {
-        if (outcome == null) {
-            return "not run";
-        }
-        return switch (outcome.kind()) {
-            case WORKS -> "works";
-            case LACKS -> "not in the client: " + outcome.detail();
-            case FAILED ->
-                "**fails**: " + outcome.detail().lines().findFirst().orElse("").replace("|", "\\|");
-        };
     }
 }
