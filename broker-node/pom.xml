@@ -62,6 +62,12 @@
       <artifactId>kafka-transaction-coordinator</artifactId>
       <version>${kafka.version}</version>
     </dependency>
+    <!-- The patterns of ListTransactions; the group coordinator uses the same version. -->
+    <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+      <version>1.8</version>
+    </dependency>
     <!-- The group coordinator's own dependencies, whose types its interfaces name. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
