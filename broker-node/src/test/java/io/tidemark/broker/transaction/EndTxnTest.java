@@ -160,6 +160,19 @@ class EndTxnTest {
                 .isEqualTo(NONE);
     }
 
+    /** Flink does this when it recovers from a checkpoint: a new producer has not yet learnt the protocol's level. */
+    @Test
+    void t2_12_oldRequestOnANewConnectionCommitsTheTransactionOfANewClient() {
+        DrivenCoordinator coordinator = in(ONGOING, NEW);
+        coordinator.elect();
+        Request commit = new Request.End(Samples.ID, epoch(E), COMMIT, OLD, Long.MAX_VALUE);
+        assertThat(coordinator.call(commit).error()).isEqualTo(NONE);
+        Marker marker = coordinator.answerMarker(A, NONE).marker();
+        assertThat(marker.commit()).isTrue();
+        assertThat(marker.committedEpoch()).isEqualTo(E);
+        assertThat(coordinator.state()).isEqualTo(COMPLETE_COMMIT);
+    }
+
     @Test
     void tx2_lateEndTxnOfANewClientIsFenced() {
         DrivenCoordinator coordinator = in(COMPLETE_COMMIT, NEW);
