@@ -145,7 +145,13 @@ public final class Broker {
         this.publisher = new MetadataPublisher(replicaSettings, topicDefaults, partitions);
         this.cleaner = new CleanerThread(config, threads, partitions, room, publisher::image, fatal);
         this.groups = new Groups(
-                config.nodeId(), new GroupSettings(config.groups()), topicDefaults, publisher::image, partitions, link);
+                config.nodeId(),
+                new GroupSettings(config.groups()),
+                topicDefaults,
+                publisher::image,
+                partitions,
+                link,
+                server::newestConnection);
         TransactionContext context = TransactionWiring.context(
                 config, () -> brokerEpoch, publisher::image, partitions, link, groups, server);
         this.transactions = new Transactions(context);

@@ -6,6 +6,8 @@ import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.transaction.Marker;
+import io.tidemark.broker.transaction.OffsetCommitOrder;
+import io.tidemark.broker.transaction.Producer;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
@@ -15,10 +17,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
@@ -53,6 +57,10 @@ public final class Groups implements AutoCloseable {
     private final OffsetsPartitions partitions;
     private final InternalTopic offsetsTopic;
     private final ExecutorService metadataThread;
+    private final LongSupplier newestConnection;
+
+    /** Has an entry for each partition that this broker leads. */
+    private final Map<Integer, OffsetCommitOrder> commitOrders = new ConcurrentHashMap<>();
 
     /** The newest image that the coordinator has not received yet. {@link #metadataThread} takes it. */
     private final AtomicReference<ClusterImage> untold = new AtomicReference<>();
@@ -69,6 +77,7 @@ public final class Groups implements AutoCloseable {
     /**
      * @param image returns the cluster image that this broker has applied; {@link #published} is called with each image
      *     after that
+     * @param newestConnection returns the number of the newest connection to this broker
      */
     public Groups(
             int brokerId,
@@ -76,7 +85,9 @@ public final class Groups implements AutoCloseable {
             TopicSettings topicDefaults,
             Supplier<ClusterImage> image,
             Partitions partitions,
-            QuorumPort quorum) {
+            QuorumPort quorum,
+            LongSupplier newestConnection) {
+        this.newestConnection = newestConnection;
         this.brokerId = brokerId;
         this.settings = settings;
         this.configs = new GroupConfigs(settings);
@@ -147,6 +158,19 @@ public final class Groups implements AutoCloseable {
                         then.accept(failure == null ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
 
+    /** T5.6: true if an old client may have abandoned this offset commit, and gone on to its next transaction. */
+    public boolean isLateOffsetCommit(String groupId, Producer producer, long connection) {
+        OffsetCommitOrder order = partitionOf(groupId)
+                .map(partition -> commitOrders.get(partition.id().partition()))
+                .orElse(null);
+        if (order == null) {
+            return false;
+        }
+        synchronized (order) {
+            return order.isLate(producer, connection);
+        }
+    }
+
     // ---- the thread that publishes the metadata ----
 
     /** Called after the image was passed to the partitions. Blocks only when it starts the coordinator. */
@@ -205,6 +229,7 @@ public final class Groups implements AutoCloseable {
             // The coordinator is loaded again for each leader epoch, even if this broker stays the leader.
             if (!same || !before.getValue().equals(now.get(partition))) {
                 elected.remove(partition);
+                commitOrders.remove(partition);
                 partitions.resigned(partition);
                 PartitionState state = same ? topic.partition(partition) : null;
                 coordinator.onResignation(
@@ -213,6 +238,7 @@ public final class Groups implements AutoCloseable {
         }
         now.forEach((partition, epoch) -> {
             if (elected.put(partition, epoch) == null) {
+                commitOrders.put(partition, new OffsetCommitOrder(newestConnection.getAsLong()));
                 partitions.elected(partition, epoch);
                 coordinator.onElection(partition, epoch);
             }

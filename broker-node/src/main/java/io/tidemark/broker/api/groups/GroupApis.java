@@ -73,7 +73,7 @@ public final class GroupApis {
                 .register(ApiKeys.LIST_GROUPS, handlers::list)
                 .register(ApiKeys.DELETE_GROUPS, handlers::delete)
                 .register(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(image, handlers.calls))
-                .register(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(image, handlers.calls))
+                .register(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(image, groups, handlers.calls))
                 .register(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(image, handlers.calls))
                 .register(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(image, handlers.calls));
     }

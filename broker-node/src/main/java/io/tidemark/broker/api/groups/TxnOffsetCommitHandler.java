@@ -2,11 +2,14 @@ package io.tidemark.broker.api.groups;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.group.Groups;
 import io.tidemark.broker.net.Call;
+import io.tidemark.broker.transaction.Producer;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
@@ -23,12 +26,15 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  */
 final class TxnOffsetCommitHandler implements ApiHandler {
     private static final short KNOWS_LOADING_VERSION = 2;
+    private static final short NEW_CLIENT_VERSION = 5;
 
     private final Supplier<ClusterImage> image;
+    private final Groups groups;
     private final GroupCalls calls;
 
-    TxnOffsetCommitHandler(Supplier<ClusterImage> image, GroupCalls calls) {
+    TxnOffsetCommitHandler(Supplier<ClusterImage> image, Groups groups, GroupCalls calls) {
         this.image = image;
+        this.groups = groups;
         this.calls = calls;
     }
 
@@ -64,10 +70,19 @@ final class TxnOffsetCommitHandler implements ApiHandler {
         TxnOffsetCommitRequestData narrowed = request.data().duplicate().setTopics(known);
         calls.answer(
                 call,
-                (coordinator, context) ->
-                        coordinator.commitTransactionalOffsets(context, narrowed, BufferSupplier.NO_CACHING),
+                (coordinator, context) -> isLate(call, narrowed)
+                        ? CompletableFuture.completedFuture(
+                                TxnOffsetCommitRequest.getErrorResponse(narrowed, Errors.COORDINATOR_LOAD_IN_PROGRESS))
+                        : coordinator.commitTransactionalOffsets(context, narrowed, BufferSupplier.NO_CACHING),
                 committed ->
                         response.merge(forVersion(committed, request.version())).build());
+    }
+
+    /** T5.6. The epoch of a new client names its transaction. */
+    private boolean isLate(Call call, TxnOffsetCommitRequestData request) {
+        Producer producer = new Producer(request.producerId(), request.producerEpoch());
+        return call.body().version() < NEW_CLIENT_VERSION
+                && groups.isLateOffsetCommit(request.groupId(), producer, call.connectionId());
     }
 
     /** T1.2. */

@@ -8,6 +8,7 @@ import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.api.TestApis;
 import io.tidemark.broker.api.TestBroker;
+import io.tidemark.broker.api.groups.GroupApis;
 import io.tidemark.broker.group.GroupSettings;
 import io.tidemark.broker.group.Groups;
 import io.tidemark.broker.log.LogSettings;
@@ -88,7 +89,8 @@ class GroupApisTest {
                 TopicSettings.defaults(LogSettings.DEFAULTS),
                 quorum,
                 new Partitions(List.of(loop)),
-                quorum);
+                quorum,
+                () -> Long.MAX_VALUE);
         apis = GroupApis.register(TestApis.builder(quorum), quorum, 1, groups, id -> Optional.empty())
                 .build();
     }
@@ -115,6 +117,21 @@ class GroupApisTest {
     @Test
     void everyResponseWithoutACoordinatorCanBeEncoded() throws Exception {
         everyAnswerCanBeWritten();
+    }
+
+    /** T5.6. Every connection is older than the election here. A commit that is passed on would wait for the loop. */
+    @Test
+    void tx2_offsetCommitOfAnOldClientOnAnOldConnectionIsRefused() throws Exception {
+        loadForever();
+        TxnOffsetCommitRequestData request = new TxnOffsetCommitRequestData()
+                .setTransactionalId("tx")
+                .setGroupId("g")
+                .setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
+                        .setName("t")
+                        .setPartitions(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()))));
+
+        assertThat(answer(ApiKeys.TXN_OFFSET_COMMIT, (short) 4, request).errorCounts())
+                .containsOnlyKeys(Errors.COORDINATOR_LOAD_IN_PROGRESS);
     }
 
     private void everyAnswerCanBeWritten() throws Exception {
