@@ -5,6 +5,7 @@ import io.tidemark.broker.log.DataDirectory;
 import io.tidemark.broker.log.OpenedLog;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.replica.Replica;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataEntry;
@@ -13,7 +14,9 @@ import io.tidemark.model.metadata.TopicState;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +24,18 @@ import java.util.regex.Pattern;
 
 /** Checks all promises of the cluster after every event, and keeps the first violation. */
 final class Checks implements Controllers.Observer {
+    private record Outline(
+            PartitionState state,
+            boolean leads,
+            boolean paused,
+            long logStart,
+            long firstDirty,
+            long stableOffset,
+            long highWatermark,
+            long logEnd) {}
+
     private final Simulation sim;
+    private final Map<PartitionHost, Outline> outlines = new IdentityHashMap<>();
     private final MetadataChecks metadata = new MetadataChecks();
     private final ReplicaChecks replicas;
     private final Map<PartitionId, PartitionHistory> histories = new TreeMap<>();
@@ -85,7 +99,7 @@ final class Checks implements Controllers.Observer {
     void beforeTurn(PartitionLoop loop) {
         before.clear();
         for (PartitionHost host : loop.hosts()) {
-            before.put(host, ReplicaChecks.Before.of(host));
+            before.put(host, ReplicaChecks.Before.of(host, !sim.brief()));
         }
     }
 
@@ -94,25 +108,48 @@ final class Checks implements Controllers.Observer {
             return;
         }
         try {
+            List<PartitionHost> changed = new ArrayList<>(0);
             for (PartitionHost host : loop.hosts()) {
-                replicas.after(process, host, before.remove(host));
+                ReplicaChecks.Before then = before.remove(host);
+                if (!sim.brief() || hasChanged(host)) {
+                    replicas.after(process, host, then);
+                    changed.add(host);
+                }
             }
             // What is left belongs to partitions that this turn removed.
             before.forEach((host, then) -> replicas.lastExposed(process, host, then));
-            if (sim.transactions() != null) {
+            if (sim.transactions() != null && !(changed.isEmpty() && before.isEmpty())) {
                 TransactionChecks transactions = sim.transactions().checks();
-                transactions.afterTurn(before.keySet(), loop.hosts());
-                loop.hosts().forEach(host -> transactions.checkStableOffset(process.id(), host));
+                transactions.afterTurn(before.keySet(), changed);
+                changed.forEach(host -> transactions.checkStableOffset(process.id(), host));
             }
         } catch (RuntimeException e) {
             breached(e);
         }
     }
 
+    /** Most turns change one partition or none. Short runs save the checks of the others. */
+    private boolean hasChanged(PartitionHost host) {
+        Replica replica = host.replica();
+        if (replica == null || host.failed()) {
+            return true;
+        }
+        Outline now = new Outline(
+                replica.state(),
+                replica.leads(),
+                host.paused(),
+                replica.logStart(),
+                host.log().cleaned().firstDirty(),
+                host.stableOffset(),
+                host.highWatermark(),
+                replica.logEnd());
+        return !now.equals(outlines.put(host, now));
+    }
+
     /** Records what a process has exposed in the turn that it dies in: markers may be on their way because of that. */
     void turnInterrupted(Process process) {
         if (sim.transactions() != null && breach == null) {
-            process.hosts().forEach(host -> replicas.lastExposed(process, host, ReplicaChecks.Before.of(host)));
+            process.hosts().forEach(host -> replicas.lastExposed(process, host, ReplicaChecks.Before.of(host, false)));
             sim.transactions().checks().afterTurn(List.of(), process.hosts());
         }
     }

@@ -11,6 +11,7 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.TransactionWrites;
 import io.tidemark.broker.partition.TransactionalWrite;
 import io.tidemark.broker.transaction.Marker;
+import io.tidemark.broker.transaction.OffsetCommitOrder;
 import io.tidemark.broker.transaction.Producer;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -93,7 +94,9 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
                 .execute(() -> call.respond(new TxnOffsetCommitResponse(
                         TxnOffsetCommitRequest.getErrorResponse(data, Errors.forCode(error.clientCode())))));
         Shard asked = shard;
-        if (asked == null) {
+        Producer producer = new Producer(data.producerId(), data.producerEpoch());
+        boolean newClient = request.version() >= NEW_CLIENT_VERSION;
+        if (asked == null || !newClient && asked.order.isLate(producer, call.connectionId())) {
             respond.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
             return;
         }
@@ -112,9 +115,7 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
                 respond.accept(error);
             }
         };
-        Producer producer = new Producer(data.producerId(), data.producerEpoch());
-        TransactionalWrite write =
-                new TransactionalWrite(data.transactionalId(), request.version() >= NEW_CLIENT_VERSION, Long.MAX_VALUE);
+        TransactionalWrite write = new TransactionalWrite(data.transactionalId(), newClient, Long.MAX_VALUE);
         asked.onLoop(
                 host -> host.transactions().register(producer, write, registered),
                 () -> respond.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER));
@@ -177,6 +178,7 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
     private final class Shard implements MarkListener {
         private final PartitionId id;
         private final int epoch;
+        private final OffsetCommitOrder order = new OffsetCommitOrder(process.newestConnection());
         private final ArrayDeque<Write> unwritten = new ArrayDeque<>();
         private final ArrayDeque<Write> unreplicated = new ArrayDeque<>();
         private long highWatermark;

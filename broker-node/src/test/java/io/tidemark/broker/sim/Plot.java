@@ -8,6 +8,8 @@ enum Plot {
     NO_LEADER(Situation.TX1_COMMIT_WITHOUT_LEADER),
     /** An EndTxn is held up until long after its retry. */
     LATE_END(Situation.TX2_LATE_END_OF_OLD_CLIENT, Situation.TX2_LATE_END_OF_NEW_CLIENT),
+    /** An offset commit is held up until long after its retry. */
+    LATE_OFFSETS(Situation.TX2_LATE_OFFSETS_OF_OLD_CLIENT),
     /** A batch is held up, and its producer aborts. */
     LATE_BATCH(Situation.TX3_LATE_BATCH_BETWEEN_TRANSACTIONS, Situation.TX3_LATE_BATCH_IN_NEXT_TRANSACTION),
     /** An old client's addition, a leader's question or the answer to it is held up. */

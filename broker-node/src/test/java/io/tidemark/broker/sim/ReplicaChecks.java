@@ -24,7 +24,7 @@ final class ReplicaChecks {
             long mark,
             Map<Integer, Long> registered,
             Map<Integer, LeaderProbe.Fetch> fetches) {
-        static Before of(PartitionHost host) {
+        static Before of(PartitionHost host, boolean withFetches) {
             Replica replica = host.replica();
             return replica == null
                     ? null
@@ -32,8 +32,8 @@ final class ReplicaChecks {
                             replica.state(),
                             replica.leads(),
                             host.highWatermark(),
-                            LeaderProbe.registered(replica),
-                            LeaderProbe.fetches(replica));
+                            withFetches ? LeaderProbe.registered(replica) : Map.of(),
+                            withFetches ? LeaderProbe.fetches(replica) : Map.of());
         }
     }
 
@@ -113,7 +113,7 @@ final class ReplicaChecks {
         if (state == null || incomplete || host.paused()) {
             return;
         }
-        List<Long> now = List.of(host.log().cleaned().firstDirty(), (long) state.partitionEpoch());
+        List<Long> now = List.of(host.log().cleaned().firstDirty(), sim.brief() ? 0L : state.partitionEpoch());
         if (!now.equals(one.checkedAt)) {
             one.checkedAt = now;
             history.compaction.lastRecordsStay(process.machine(), host);
@@ -213,7 +213,7 @@ final class ReplicaChecks {
         if (sameEpoch && host.highWatermark() < before.mark()) {
             throw new Violation("I13", describe(process, host) + ": the mark was at " + before.mark());
         }
-        if (sameEpoch) {
+        if (sameEpoch && !sim.brief()) {
             recorded(process, host, replica, before);
         }
         if (sameEpoch && host.highWatermark() > before.mark()) {

@@ -20,7 +20,8 @@ final class Simulation {
     private static final long SECOND = 1_000_000;
     private static final long FAULTS_FROM = 3 * SECOND;
     private static final long HEAL_AT = 56 * SECOND;
-    private static final long BRIEF_HEAL_AT = 17 * SECOND;
+    private static final long BRIEF_HEAL_AT = 11 * SECOND;
+    private static final long PLOT_HEAL_AT = 17 * SECOND;
     /** Longer than a message can be late. */
     private static final long WRITE_AFTER_HEAL = 4 * SECOND;
 
@@ -139,7 +140,7 @@ final class Simulation {
         this.seed = seed;
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
-        this.healAt = brief() ? BRIEF_HEAL_AT : HEAL_AT;
+        this.healAt = plot != null ? PLOT_HEAL_AT : brief() ? BRIEF_HEAL_AT : HEAL_AT;
         this.transactions = seed < TRANSACTIONS_FROM
                 ? null
                 : new TransactionalWork(
@@ -182,7 +183,8 @@ final class Simulation {
         return WALL_START_MS + queue.now() / 1000;
     }
 
-    private boolean brief() {
+    /** True for the short runs with transactions, which leave the checks of fetches (I14) to the other seeds. */
+    boolean brief() {
         return seed >= TRANSACTIONS_FROM && seed < MIXED_FROM;
     }
 

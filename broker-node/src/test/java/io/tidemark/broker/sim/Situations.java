@@ -19,6 +19,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.EndTxnRequest;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 
 /**
@@ -117,6 +118,12 @@ final class Situations {
             if (atCoordinator && own != null && own.commit == null) {
                 cue(Moment.END_ARRIVES, broker, transaction.id, transaction);
             }
+        } else if (request instanceof TxnOffsetCommitRequest) {
+            PartitionState offsets = sim.transactions().offsets();
+            boolean couldJoin = nextIsOpen
+                    && id.run.producer.equals(transaction.producer)
+                    && id.run.partitions.contains(offsets.id());
+            reachedIf(couldJoin && offsets.leader() == broker, Situation.TX2_LATE_OFFSETS_OF_OLD_CLIENT);
         } else if (request instanceof ProduceRequest && own != null && Boolean.FALSE.equals(own.commit)) {
             reachedIf(imposed && transaction.asked == null, Situation.TX14_BATCH_AFTER_ABORT);
             reachedIf(!imposed && id.run == null, Situation.TX3_LATE_BATCH_BETWEEN_TRANSACTIONS);

@@ -6,7 +6,6 @@ import io.tidemark.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -27,7 +26,6 @@ final class TransactionChecks {
     private final Map<PartitionId, TransactionScan> scans = new HashMap<>();
     private final List<TransactionScan> ofCoordinators = new ArrayList<>();
     private final List<StateHistory.Run> justCompleted = new ArrayList<>();
-    private final Map<PartitionHost, Stability> checked = new IdentityHashMap<>();
 
     TransactionChecks(Simulation sim) {
         this.sim = sim;
@@ -227,9 +225,6 @@ final class TransactionChecks {
             return;
         }
         Stability now = new Stability(host.replica().logStart(), host.highWatermark(), host.stableOffset());
-        if (now.equals(checked.put(host, now))) {
-            return;
-        }
         TransactionScan scan = scan(host);
         scan.startsAt(now.logStart());
         long most = now.highWatermark();

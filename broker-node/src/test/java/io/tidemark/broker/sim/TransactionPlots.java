@@ -34,7 +34,7 @@ final class TransactionPlots {
     /** Starts one plot of the profile after the other, until the faults end. */
     void next() {
         if (!work.profile().plots().isEmpty()) {
-            in(chance.delay(SECOND / 5, 3 * SECOND), () -> {
+            in(chance.delay(SECOND / 5, 2 * SECOND), () -> {
                 start(chance.of(work.profile().plots()));
                 next();
             });
@@ -47,6 +47,7 @@ final class TransactionPlots {
         switch (plot) {
             case NO_LEADER -> noLeader();
             case LATE_END -> sim.network().doom(ApiKeys.END_TXN, Network.Fate.LATE);
+            case LATE_OFFSETS -> sim.network().doom(ApiKeys.TXN_OFFSET_COMMIT, Network.Fate.LATE);
             case LATE_BATCH -> {
                 work.applications().forEach(application -> application.plan(Course.IMPATIENT));
                 in(chance.delay(SECOND / 10, SECOND), () -> sim.network().doom(ApiKeys.PRODUCE, Network.Fate.LATE));

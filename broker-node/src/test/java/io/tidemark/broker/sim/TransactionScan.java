@@ -108,6 +108,10 @@ final class TransactionScan {
 
     private void scan(PartitionHistory.Batch batch) {
         BatchContent content = content(batch);
+        // After an unclean election, a log may go on in the middle of a deleted batch.
+        for (long offset = batch.base(); losses > 0 && offset < batch.next(); offset++) {
+            byOffset.remove(offset);
+        }
         if (content instanceof BatchContent.Data data) {
             ClientTransaction owner = checks.transaction(data.transaction());
             Span span = open.computeIfAbsent(batch.producer(), id -> new Span(id, owner));

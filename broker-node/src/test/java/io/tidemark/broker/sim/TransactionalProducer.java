@@ -202,18 +202,12 @@ final class TransactionalProducer {
             }
             EndTxnResponseData data = ((EndTxnResponse) response).data();
             identity = requests.newClient() ? new Identity(data.producerId(), data.producerEpoch()) : identity;
-            if (newEpoch || offsetsMayBeLate()) {
+            if (newEpoch) {
                 init();
             } else {
                 goOnAs(identity);
             }
         });
-    }
-
-    /** Nothing but the epoch keeps an abandoned offset commit out of the next transaction (docs/SIMULATION.md). */
-    private boolean offsetsMayBeLate() {
-        return writers.entrySet().stream()
-                .anyMatch(writer -> writer.getKey().holdsOffsets() && writer.getValue().abandonedRequest(identity));
     }
 
     /** Repeats a request to the coordinator until it succeeds, or until this producer must end. */

@@ -16,8 +16,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Sends the batches or the offset commits of one producer to one partition, several at a time. It repeats them until
- * they are acknowledged or refused, or until its patience ends.
+ * Sends the writes of one producer to one partition: several batches at a time, or one offset commit after the other.
+ * It repeats them until they are acknowledged or refused, or until its patience ends.
  */
 final class TransactionalWriter {
     private static final Set<Errors> RETRIABLE = EnumSet.of(
@@ -43,7 +43,6 @@ final class TransactionalWriter {
     private Identity producer = Identity.NONE;
     private int sequence;
     private int writes;
-    private boolean abandonedRequest;
 
     TransactionalWriter(
             Simulation sim, int node, TransactionRequests requests, TransactionRequests.Target target, Chance chance) {
@@ -54,11 +53,6 @@ final class TransactionalWriter {
         this.chance = chance;
     }
 
-    /** True if a request of the current producer epoch has lost its connection, and so may still arrive. */
-    boolean abandonedRequest(Identity current) {
-        return abandonedRequest && producer.equals(current);
-    }
-
     /**
      * @param attempts after this many, {@code then} receives REQUEST_TIMED_OUT
      * @param then receives NONE when all writes are acknowledged
@@ -67,7 +61,6 @@ final class TransactionalWriter {
         if (!transaction.producer.equals(producer)) {
             producer = transaction.producer;
             sequence = 0;
-            abandonedRequest = false;
         }
         unacknowledged.clear();
         for (int i = 0; i < count; i++) {
@@ -91,7 +84,7 @@ final class TransactionalWriter {
     }
 
     private void attempt(ClientTransaction transaction, int attempts, Consumer<Errors> then) {
-        List<Write> sent = List.copyOf(unacknowledged);
+        List<Write> sent = target.holdsOffsets() ? List.of(unacknowledged.peek()) : List.copyOf(unacknowledged);
         List<Errors> errors = new ArrayList<>();
         ClientConnection connection = route.connection();
         int broker = route.leader();
@@ -102,7 +95,6 @@ final class TransactionalWriter {
             Runnable arrives = () -> sim.transactions().situations().arrives(broker, request, transaction);
             connection.send(request, arrives, response -> {
                 Errors error = TransactionRequests.errorOf(response);
-                abandonedRequest |= response == null;
                 errors.add(error);
                 sim.trace().note("write", transaction.number, target.topic(), target.id().partition(), error.name());
                 if (error == Errors.NONE && !sim.transactions().mayBeReplaced(target)) {
@@ -132,6 +124,10 @@ final class TransactionalWriter {
             }
             return;
         }
-        then.accept(Errors.NONE);
+        if (unacknowledged.isEmpty()) {
+            then.accept(Errors.NONE);
+        } else {
+            attempt(transaction, attempts + 1, then);
+        }
     }
 }
