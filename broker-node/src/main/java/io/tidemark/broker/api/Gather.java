@@ -17,6 +17,11 @@ public final class Gather {
         this.whenAllDone = whenAllDone;
     }
 
+    /** The loop of the connection. */
+    public PartitionLoop home() {
+        return home;
+    }
+
     /** Counts another part. Called on the connection's loop only. */
     public void oneMore() {
         waiting++;

@@ -122,17 +122,17 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         if (slice != null) {
             host.damage().gave(fetch.client(), want.offset());
         }
+        FetchResponseData.PartitionData row = FetchAnswer.row(partition, Errors.NONE, highWatermark, logStart);
+        row.setLastStableOffset(stableOffset);
+        for (int i = 0; i < aborted.size(); i++) {
+            row.abortedTransactions()
+                    .add(new FetchResponseData.AbortedTransaction()
+                            .setProducerId(aborted.get(i).producerId())
+                            .setFirstOffset(aborted.get(i).firstOffset()));
+        }
         fetch.home().execute(new Runnable() {
             @Override
             public void run() {
-                FetchResponseData.PartitionData row = FetchAnswer.row(partition, Errors.NONE, highWatermark, logStart);
-                row.setLastStableOffset(stableOffset);
-                for (int i = 0; i < aborted.size(); i++) {
-                    row.abortedTransactions()
-                            .add(new FetchResponseData.AbortedTransaction()
-                                    .setProducerId(aborted.get(i).producerId())
-                                    .setFirstOffset(aborted.get(i).firstOffset()));
-                }
                 fetch.found(partition, row, slice, more, added);
             }
         });

@@ -54,7 +54,7 @@ public final class ProduceHandler implements ApiHandler {
         long deadlineMs =
                 home.refreshTime().plus(Math.max(0, request.timeout())).ms();
         home.tally().add(Counted.PRODUCE_REQUESTS, 1);
-        Pending pending = new Pending(call, request, home, image);
+        Pending pending = new Pending(call, home, image);
         TopicLookup names = new TopicLookup(image.get());
         Errors refusal = refusal(request);
         for (ProduceRequestData.TopicProduceData topicData : request.data().topicData()) {
@@ -123,7 +123,7 @@ public final class ProduceHandler implements ApiHandler {
             ProduceResponseData.PartitionProduceResponse row,
             Pending pending,
             long deadlineMs) {
-        ProduceRequest request = pending.request;
+        ProduceRequest request = pending.request();
         if (request.transactionalId() == null || request.transactionalId().isEmpty()) {
             pending.refuse(
                     row,
@@ -145,19 +145,19 @@ public final class ProduceHandler implements ApiHandler {
     /** One request, until the outcome of all its batches is known. Used on the connection's loop only. */
     private static final class Pending {
         private final Call call;
-        private final ProduceRequest request;
-        private final PartitionLoop home;
         private final ProduceResponseData response = new ProduceResponseData();
         private final Gather gather;
         private final Supplier<ClusterImage> image;
         private boolean misdirected;
 
-        private Pending(Call call, ProduceRequest request, PartitionLoop home, Supplier<ClusterImage> image) {
+        private Pending(Call call, PartitionLoop home, Supplier<ClusterImage> image) {
             this.call = call;
-            this.request = request;
-            this.home = home;
             this.image = image;
             this.gather = new Gather(home, this::answer);
+        }
+
+        private ProduceRequest request() {
+            return (ProduceRequest) call.body();
         }
 
         private ProduceResponseData.TopicProduceResponse topic(ProduceRequestData.TopicProduceData topicData) {
@@ -180,8 +180,8 @@ public final class ProduceHandler implements ApiHandler {
         }
 
         private void refuse(ProduceResponseData.PartitionProduceResponse row, Errors error, String message) {
-            home.tally().add(Counted.FAILED_PRODUCES, 1);
-            boolean known = error != Errors.TRANSACTION_ABORTABLE || request.version() >= ABORTABLE_VERSION;
+            gather.home().tally().add(Counted.FAILED_PRODUCES, 1);
+            boolean known = error != Errors.TRANSACTION_ABORTABLE || request().version() >= ABORTABLE_VERSION;
             row.setErrorCode((known ? error : Errors.INVALID_TXN_STATE).code()).setErrorMessage(message);
             misdirected |= error == Errors.NOT_LEADER_OR_FOLLOWER;
         }
@@ -202,7 +202,7 @@ public final class ProduceHandler implements ApiHandler {
                     long logAppendTimeMs,
                     String message,
                     RuntimeException cause) {
-                home.execute(new Runnable() {
+                gather.home().execute(new Runnable() {
                     @Override
                     public void run() {
                         if (cause != null) {
@@ -236,9 +236,9 @@ public final class ProduceHandler implements ApiHandler {
         }
 
         private void answer() {
-            if (request.acks() != 0) {
+            if (request().acks() != 0) {
                 if (misdirected) {
-                    LeaderHints.add(response, request.version(), image.get(), call.listenerName());
+                    LeaderHints.add(response, request().version(), image.get(), call.listenerName());
                 }
                 call.respond(new ProduceResponse(response));
                 return;
