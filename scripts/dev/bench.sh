@@ -26,6 +26,11 @@
 #   compressed  throughput with lz4
 #   wide        throughput with 600 partitions
 #   roll        1,000 records a second with syncs, during a restart of each broker in turn and after it
+#   tx-latency  transactions back to back over 1, 10 and 100 partitions: commit and begin to begin, p50 and p99
+#   tx-producers  200 transactional producers: transactions a second, CPU of the brokers for one
+#   tx-load     throughput with a commit every 100 ms, beside that without transactions
+#   tx-read     read_committed beside read_uncommitted, also with 10 % of the transactions aborted
+#   tx-coordinator  kill -9 of a transaction coordinator: longest time in which a producer commits nothing
 #   bare        the limit: the same bytes through plain sockets and files (no cluster)
 #
 #   --target TARGET,...  tidemark, kafka, kafka-equal (default: tidemark,kafka). kafka has Kafka's defaults: a broker is
@@ -49,7 +54,7 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 WORKS=(start throughput latency consume memory kill pause term controller partitions idle restart storage
-  slow sync compressed wide roll bare)
+  slow sync compressed wide roll tx-latency tx-producers tx-load tx-read tx-coordinator bare)
 # Below the range from which the system takes ports for outgoing connections.
 TIDEMARK_PORT=26092
 KAFKA_PORT=26192
@@ -357,6 +362,9 @@ for ((round = 1; round <= rounds; round++)); do
     session "$round" "$target" slow
     session "$round" "$target" sync compressed wide
     session "$round" "$target" roll
+  done
+  for target in "${targets[@]}"; do
+    session "$round" "$target" tx-latency tx-producers tx-load tx-read tx-coordinator
   done
 done
 for target in "${targets[@]}"; do

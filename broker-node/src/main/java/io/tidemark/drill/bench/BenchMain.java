@@ -144,6 +144,12 @@ public final class BenchMain implements Callable<Integer> {
                         Figure.WIDE_CPU,
                         writer(work, WIDE_PARTITIONS).run(work, 1000, bytes(warmUpGb / 10), bytes(measuredGb)));
             }
+            case "tx-latency" -> new SmallTransactions(bootstrap, servers, seconds).latency(figures);
+            case "tx-producers" -> new SmallTransactions(bootstrap, servers, seconds).manyProducers(figures);
+            case "tx-load" ->
+                new LargeTransactions(bootstrap).write(bytes(warmUpGb / 20), bytes(measuredGb / 2), figures);
+            case "tx-read" -> new LargeTransactions(bootstrap).read(bytes(measuredGb / 2), figures);
+            case "tx-coordinator" -> new SmallTransactions(bootstrap, servers, seconds).coordinatorKilled(figures);
             case "bare" -> bare();
             case "self-check" -> selfCheck();
             default -> throw new DrillException("unknown work");

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
@@ -39,17 +40,8 @@ final class Consuming {
     }
 
     Outcome run(String topic, int partitions, boolean warmUp) {
-        List<TopicPartition> all = IntStream.range(0, partitions)
-                .mapToObj(partition -> new TopicPartition(topic, partition))
-                .toList();
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-                Map.of(
-                        ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                        bootstrap,
-                        ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
-                        false),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer())) {
+        List<TopicPartition> all = partitions(topic, partitions);
+        try (KafkaConsumer<byte[], byte[]> consumer = open(bootstrap, IsolationLevel.READ_UNCOMMITTED)) {
             consumer.assign(all);
             if (warmUp) {
                 read(consumer, all);
@@ -63,15 +55,40 @@ final class Consuming {
         }
     }
 
+    static List<TopicPartition> partitions(String topic, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(partition -> new TopicPartition(topic, partition))
+                .toList();
+    }
+
+    static KafkaConsumer<byte[], byte[]> open(String bootstrap, IsolationLevel level) {
+        return new KafkaConsumer<>(
+                Map.of(
+                        ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
+                        bootstrap,
+                        ConsumerConfig.ISOLATION_LEVEL_CONFIG,
+                        level.toString(),
+                        ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
+                        false),
+                new ByteArrayDeserializer(),
+                new ByteArrayDeserializer());
+    }
+
     /** Reads everything from the beginning to the end, and returns the bytes of all values. */
     private static long read(KafkaConsumer<byte[], byte[]> consumer, List<TopicPartition> all) {
-        long left = consumer.endOffsets(all).values().stream()
+        long records = consumer.endOffsets(all).values().stream()
                         .mapToLong(Long::longValue)
                         .sum()
                 - consumer.beginningOffsets(all).values().stream()
                         .mapToLong(Long::longValue)
                         .sum();
+        return read(consumer, all, records);
+    }
+
+    /** Reads so many records from the beginning, and returns the bytes of their values. */
+    static long read(KafkaConsumer<byte[], byte[]> consumer, List<TopicPartition> all, long records) {
         consumer.seekToBeginning(all);
+        long left = records;
         long bytes = 0;
         long progress = System.nanoTime();
         while (left > 0) {

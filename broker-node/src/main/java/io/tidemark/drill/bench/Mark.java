@@ -53,7 +53,7 @@ record Mark(Kind kind, double limit) {
         return switch (kind) {
             case NONE -> "";
             case ZERO -> "0";
-            case OWN_AT_LEAST -> String.format(Locale.ROOT, "own >= %.1f", limit);
+            case OWN_AT_LEAST -> String.format(Locale.ROOT, "own >= %s", limit);
             case OWN_AT_MOST -> String.format(Locale.ROOT, "own <= %.1f", limit);
             case RATIO_AT_LEAST -> String.format(Locale.ROOT, ">= %.2f", limit);
             case RATIO_AT_MOST -> String.format(Locale.ROOT, "<= %.2f", limit);

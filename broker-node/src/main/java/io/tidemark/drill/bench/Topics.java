@@ -113,6 +113,11 @@ final class Topics implements AutoCloseable {
                 .all());
     }
 
+    /** Returns the broker that coordinates the transactional id. */
+    int coordinatorOf(String id) {
+        return get(admin.describeTransactions(List.of(id)).description(id)).coordinatorId();
+    }
+
     /** Waits for three brokers: with fewer, a topic with three replicas is refused. */
     void awaitBrokers() {
         Waiting.until("three brokers", 90, () -> {
