@@ -8,6 +8,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
@@ -25,6 +26,15 @@ public final class ReadBack {
      *     is requested again for 30 s, because a broker may answer that does not know yet that another one leads.
      */
     public static List<ReadRecord> all(String bootstrap, TopicPartition partition, long told) {
+        return read(bootstrap, partition, told, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    /** Like {@link #all}, with read_committed: it ends at the last stable offset. */
+    public static List<ReadRecord> committed(String bootstrap, TopicPartition partition) {
+        return read(bootstrap, partition, 0, IsolationLevel.READ_COMMITTED);
+    }
+
+    private static List<ReadRecord> read(String bootstrap, TopicPartition partition, long told, IsolationLevel level) {
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                 Map.of(
                         ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
@@ -33,6 +43,8 @@ public final class ReadBack {
                         "quickstart-reader",
                         ConsumerConfig.METADATA_MAX_AGE_CONFIG,
                         500,
+                        ConsumerConfig.ISOLATION_LEVEL_CONFIG,
+                        level.toString(),
                         ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
                         false),
                 new StringDeserializer(),

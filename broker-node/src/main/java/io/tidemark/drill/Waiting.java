@@ -12,13 +12,21 @@ public final class Waiting {
 
     /** Throws DrillException if the condition does not hold within {@code seconds}. */
     public static void until(String what, double seconds, BooleanSupplier condition) {
+        if (!atMost(seconds, condition)) {
+            throw new DrillException("waited " + seconds + " s for " + what);
+        }
+    }
+
+    /** Returns false if the condition does not hold within {@code seconds}. */
+    public static boolean atMost(double seconds, BooleanSupplier condition) {
         long deadline = System.nanoTime() + (long) (seconds * 1e9);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new DrillException("waited " + seconds + " s for " + what);
+                return false;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(EVERY_MS));
         }
+        return true;
     }
 
     /** Waits for a fixed time, to let a cluster settle or to measure it idle. */

@@ -6,8 +6,6 @@ import io.tidemark.drill.Verdict;
 import io.tidemark.drill.judge.Promises.Ledger;
 import io.tidemark.drill.judge.Promises.Reader;
 import io.tidemark.drill.plan.Measure;
-import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,27 +17,18 @@ import java.util.Set;
  * Keeps some examples of each.
  */
 public final class Reckoning {
-    private static final int EXAMPLES = 10;
-
-    private final Map<Measure, Long> counts = new EnumMap<>(Measure.class);
-    private final Map<Measure, List<String>> examples = new EnumMap<>(Measure.class);
+    private final Findings findings = new Findings(
+            Measure.LOST,
+            Measure.WRONG_OFFSET,
+            Measure.DUPLICATED,
+            Measure.REORDERED,
+            Measure.VANISHED,
+            Measure.UNSEEN,
+            Measure.ACKS_ONE_LOST,
+            Measure.REPEATED,
+            Measure.GIVEN_UP);
     private long acked;
     private long ackedOne;
-
-    public Reckoning() {
-        for (Measure measure : List.of(
-                Measure.LOST,
-                Measure.WRONG_OFFSET,
-                Measure.DUPLICATED,
-                Measure.REORDERED,
-                Measure.VANISHED,
-                Measure.UNSEEN,
-                Measure.ACKS_ONE_LOST,
-                Measure.REPEATED,
-                Measure.GIVEN_UP)) {
-            counts.put(measure, 0L);
-        }
-    }
 
     public void add(Promises promises) {
         for (Ledger ledger : promises.ledgers()) {
@@ -57,20 +46,20 @@ public final class Reckoning {
                 .filter(record -> record.number() / Promises.NUMBERS_PER_PRODUCER == ledger.index())
                 .toList();
         Verdict verdict = Verdict.of(ledger.acks(), own);
-        count(Measure.GIVEN_UP, ledger.givenUp());
+        findings.count(Measure.GIVEN_UP, ledger.givenUp());
         if (ledger.producer().idempotent()) {
-            count(Measure.DUPLICATED, verdict.duplicated());
-            count(Measure.REORDERED, verdict.outOfOrder());
+            findings.count(Measure.DUPLICATED, verdict.duplicated());
+            findings.count(Measure.REORDERED, verdict.outOfOrder());
         } else {
-            count(Measure.REPEATED, verdict.duplicated());
+            findings.count(Measure.REPEATED, verdict.duplicated());
         }
         if (ledger.producer().promises()) {
             acked += verdict.acked();
-            count(Measure.LOST, verdict.lost());
-            count(Measure.WRONG_OFFSET, verdict.wrongOffset());
+            findings.count(Measure.LOST, verdict.lost());
+            findings.count(Measure.WRONG_OFFSET, verdict.wrongOffset());
         } else {
             ackedOne += verdict.acked();
-            count(Measure.ACKS_ONE_LOST, verdict.lost() + verdict.wrongOffset());
+            findings.count(Measure.ACKS_ONE_LOST, verdict.lost() + verdict.wrongOffset());
         }
         if (verdict.lost() + verdict.wrongOffset() > 0) {
             showMissing(promises, ledger, own);
@@ -87,11 +76,11 @@ public final class Reckoning {
         ledger.acks().forEach((number, offset) -> {
             Set<Long> found = offsets.get(number);
             if (found == null) {
-                example(
+                findings.example(
                         ledger.producer().promises() ? Measure.LOST : Measure.ACKS_ONE_LOST,
                         name(promises, ledger, number) + ", acked at offset " + offset + ", is missing");
             } else if (offset != AckLedger.UNKNOWN_OFFSET && !found.contains(offset)) {
-                example(
+                findings.example(
                         ledger.producer().promises() ? Measure.WRONG_OFFSET : Measure.ACKS_ONE_LOST,
                         name(promises, ledger, number) + ", acked at offset " + offset + ", is at " + found);
             }
@@ -103,7 +92,7 @@ public final class Reckoning {
         for (ReadRecord record : own) {
             Long before = first.putIfAbsent(record.number(), record.offset());
             if (before != null) {
-                example(
+                findings.example(
                         ledger.producer().idempotent() ? Measure.DUPLICATED : Measure.REPEATED,
                         name(promises, ledger, record.number()) + " is at " + before + " and at " + record.offset());
             }
@@ -120,8 +109,8 @@ public final class Reckoning {
         for (ReadRecord read : seen) {
             Long number = numberByOffset.get(read.offset());
             if (number == null || number != read.number()) {
-                count(Measure.VANISHED, 1);
-                example(
+                findings.count(Measure.VANISHED, 1);
+                findings.example(
                         Measure.VANISHED,
                         promises.partition() + ": " + reader.name() + " read record " + read.number() + " at offset "
                                 + read.offset() + ", where now "
@@ -130,32 +119,21 @@ public final class Reckoning {
         }
         for (ReadRecord record : promises.records()) {
             if (!seen.contains(record)) {
-                count(Measure.UNSEEN, 1);
-                example(
+                findings.count(Measure.UNSEEN, 1);
+                findings.example(
                         Measure.UNSEEN,
                         promises.partition() + ": " + reader.name() + " never received offset " + record.offset());
             }
         }
     }
 
-    private void count(Measure measure, long more) {
-        counts.merge(measure, more, Long::sum);
-    }
-
-    private void example(Measure measure, String words) {
-        List<String> known = examples.computeIfAbsent(measure, key -> new ArrayList<>());
-        if (known.size() < EXAMPLES) {
-            known.add(words);
-        }
-    }
-
     public Map<Measure, Long> counts() {
-        return Map.copyOf(counts);
+        return findings.counts();
     }
 
     /** Returns up to ten examples for each measure. */
     public Map<Measure, List<String>> examples() {
-        return Map.copyOf(examples);
+        return findings.examples();
     }
 
     /** Records acknowledged with acks=all. */

@@ -41,6 +41,10 @@ public enum Action {
     CONFIGURE("configure", Nodes.NONE, "changes a topic's configuration", "topic", "set"),
     REASSIGN("reassign", Nodes.NONE, "moves a partition to other replicas", "partition", "to"),
     ELECT("elect", Nodes.NONE, "starts an election, preferred or unclean", "partition", "type"),
+    HOLD_TRANSACTION("hold-transaction", Nodes.NONE, "a processor leaves its next transaction open", "processor"),
+    COMMIT_TRANSACTION("commit-transaction", Nodes.NONE, "it commits the held transaction, and waits", "processor"),
+    ABORT_TRANSACTION("abort-transaction", Nodes.NONE, "it aborts the held transaction, and waits", "processor"),
+    CRASH_PROCESSOR("crash-processor", Nodes.NONE, "it vanishes, and a new incarnation takes over", "processor"),
     NOTE("note", Nodes.NEEDED, "only gives nodes a name, with as"),
     AWAIT("await", Nodes.NONE, "waits for a condition", "until", "partition?", "size?", "within?");
 
@@ -118,6 +122,11 @@ public enum Action {
     /** True if the action deletes or damages data that a node has stored. */
     public boolean destroys() {
         return this == WIPE || this == DELETE_FILE || this == CORRUPT_FILE;
+    }
+
+    /** True if the action applies to a client of the drill and leaves the cluster alone. */
+    public boolean isForProcessor() {
+        return arguments.contains("processor");
     }
 
     boolean takesNodes() {

@@ -32,6 +32,9 @@ public record Drill(
     public Map<Measure, Bound> expected(boolean kafka) {
         Map<Measure, Bound> expected = new EnumMap<>(Measure.class);
         for (Measure measure : Measure.values()) {
+            if (measure.isOfTransactions() && workload.processors().isEmpty()) {
+                continue;
+            }
             Bound own = bounds.ofAll().getOrDefault(measure, measure.usual());
             if (kafka && (measure == Measure.METADATA_DIFFERS || measure == Measure.TAKE_OVERS)) {
                 // The drill runner cannot read Kafka's metadata log.

@@ -2,6 +2,7 @@ package io.tidemark.drill.plan;
 
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import io.tidemark.drill.plan.WorkloadPlan.ConsumerPlan;
+import io.tidemark.drill.plan.WorkloadPlan.ProcessorPlan;
 import io.tidemark.drill.plan.WorkloadPlan.ProducerPlan;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -36,16 +37,17 @@ public final class DrillReader {
         Map<String, YamlNode> fields = root.fields(Set.of(
                 "name", "promise", "cluster", "workload", "keeps", "steps", "length", "expect", "expect-on-kafka"));
         ClusterPlan cluster = cluster(required(root, fields, "cluster"), running, prefix);
+        WorkloadPlan workload = workload(required(root, fields, "workload"), cluster);
         Drill drill = new Drill(
                 name(required(root, fields, "name")),
                 required(root, fields, "promise").text(),
                 cluster,
-                workload(required(root, fields, "workload")),
+                workload,
                 fields.containsKey("keeps") ? keeps(fields.get("keeps")) : Keeps.EVERYTHING,
-                new StepReader(cluster).read(required(root, fields, "steps")),
+                new StepReader(cluster, workload).read(required(root, fields, "steps")),
                 required(root, fields, "length").durationMs(),
-                expectations(fields.get("expect"), cluster),
-                expectations(fields.get("expect-on-kafka"), cluster));
+                expectations(fields.get("expect"), cluster, workload),
+                expectations(fields.get("expect-on-kafka"), cluster, workload));
         if (drill.slowDisks().stream().anyMatch(cluster.diskMb()::containsKey)) {
             throw required(root, fields, "cluster").wrong("a disk can be small or slowed, not both");
         }
@@ -174,8 +176,8 @@ public final class DrillReader {
         return ids;
     }
 
-    private static WorkloadPlan workload(YamlNode node) {
-        Map<String, YamlNode> fields = node.fields(Set.of("producers", "consumers"));
+    private static WorkloadPlan workload(YamlNode node, ClusterPlan cluster) {
+        Map<String, YamlNode> fields = node.fields(Set.of("producers", "consumers", "processors"));
         List<ProducerPlan> producers = new ArrayList<>();
         for (YamlNode item : required(node, fields, "producers").items()) {
             producers.add(producer(item));
@@ -196,7 +198,45 @@ public final class DrillReader {
         }
         unique(node, producers.stream().map(ProducerPlan::name).toList());
         unique(node, consumers.stream().map(ConsumerPlan::name).toList());
-        return new WorkloadPlan(producers, consumers);
+        List<ProcessorPlan> processors =
+                fields.containsKey("processors") ? processors(fields.get("processors"), cluster) : List.of();
+        return new WorkloadPlan(producers, consumers, processors);
+    }
+
+    private static List<ProcessorPlan> processors(YamlNode node, ClusterPlan cluster) {
+        List<ProcessorPlan> processors =
+                node.items().stream().map(item -> processor(item, cluster)).toList();
+        unique(node, processors.stream().map(ProcessorPlan::name).toList());
+        for (ProcessorPlan reader : processors) {
+            if (processors.stream().anyMatch(writer -> writer.to().contains(reader.from()))) {
+                throw node.wrong("a processor cannot read a topic to which a processor writes");
+            }
+        }
+        return processors;
+    }
+
+    private static ProcessorPlan processor(YamlNode node, ClusterPlan cluster) {
+        Map<String, YamlNode> fields = node.fields(Set.of("name", "from", "to", "abort-every"));
+        List<TopicPlan> to = required(node, fields, "to").items().stream()
+                .map(item -> topic(item, cluster))
+                .toList();
+        if (to.isEmpty()) {
+            throw node.wrong("a processor needs a topic to write to");
+        }
+        unique(node, to.stream().map(TopicPlan::name).toList());
+        return new ProcessorPlan(
+                cluster.prefix() + name(required(node, fields, "name")),
+                topic(required(node, fields, "from"), cluster),
+                to,
+                fields.containsKey("abort-every") ? (int) fields.get("abort-every").number(2, 1_000_000) : 0);
+    }
+
+    /** Returns the topic that the file names at this node. */
+    static TopicPlan topic(YamlNode node, ClusterPlan cluster) {
+        return cluster.topics().stream()
+                .filter(topic -> topic.name().equals(cluster.prefix() + node.text()))
+                .findFirst()
+                .orElseThrow(() -> node.wrong("the drill has no topic " + node.text()));
     }
 
     private static void unique(YamlNode node, List<String> names) {
@@ -243,13 +283,15 @@ public final class DrillReader {
         return false;
     }
 
-    private static Expectations expectations(YamlNode node, ClusterPlan cluster) {
+    private static Expectations expectations(YamlNode node, ClusterPlan cluster, WorkloadPlan workload) {
         Map<Measure, Bound> ofAll = new EnumMap<>(Measure.class);
         Map<String, Map<Measure, Bound>> byPartition = new HashMap<>();
         if (node != null) {
             node.fields().forEach((key, value) -> {
                 if (key.matches(".*-[0-9]+")) {
                     byPartition.put(partition(value, key, cluster), boundsOfPartition(value));
+                } else if (measure(key, value).isOfTransactions() && workload.processors().isEmpty()) {
+                    throw value.wrong(key + " is measured only with a processor in the workload");
                 } else {
                     ofAll.put(measure(key, value), bound(value));
                 }

@@ -23,7 +23,15 @@ public enum Measure {
     SLOWEST_ACK_MS("slowest-ack-ms", Bound.ANY, "longest wait of a record for its ack (acks=all) during the faults"),
     P99_BEFORE_US("p99-before-us", Bound.ANY, "p99 of that wait in the ten seconds before the first fault"),
     P99_US("p99-us", Bound.ANY, "p99 of that wait during the faults, without their first second"),
-    FULL_ISR_MS("full-isr-ms", Bound.ANY, "time from the last repair until all replicas were in sync");
+    FULL_ISR_MS("full-isr-ms", Bound.ANY, "time from the last repair until all replicas were in sync"),
+    COMMITTED("committed", new Bound(1, Long.MAX_VALUE), "transactions that processors committed"),
+    ABORTED("aborted", Bound.ANY, "transactions that processors aborted, or left open when they crashed"),
+    TORN("torn", Bound.exactly(0), "transactions of which read_committed delivered some results but not all"),
+    RESULTS_MISSING("results-missing", Bound.exactly(0), "results that read_committed never delivered"),
+    RESULTS_DUPLICATED("results-duplicated", Bound.exactly(0), "further results for the same input in a topic"),
+    ABORTED_READ("aborted-read", Bound.exactly(0), "results of aborted transactions that read_committed delivered"),
+    HANGING("hanging", Bound.exactly(0), "partitions and coordinators with a transaction that is open in the end"),
+    PROCESSOR_ERRORS("processor-errors", Bound.ANY, "errors after which a processor had to replace its producer");
 
     private final String key;
     private final Bound usual;
@@ -54,7 +62,16 @@ public enum Measure {
     boolean isByPartition() {
         return switch (this) {
             case DIED, REPLICAS_DIFFER, METADATA_DIFFERS, TAKE_OVERS, SLOWEST_ACK_MS, P99_BEFORE_US, P99_US -> false;
-            default -> true;
+            default -> !isOfTransactions();
+        };
+    }
+
+    /** True if only drills with processors take this measure. */
+    public boolean isOfTransactions() {
+        return switch (this) {
+            case COMMITTED, ABORTED, TORN, HANGING, PROCESSOR_ERRORS -> true;
+            case RESULTS_MISSING, RESULTS_DUPLICATED, ABORTED_READ -> true;
+            default -> false;
         };
     }
 

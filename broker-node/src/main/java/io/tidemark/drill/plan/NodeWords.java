@@ -7,19 +7,22 @@ import java.util.regex.Pattern;
 /**
  * The words by which a step names nodes: {@code leader of T-P}, {@code follower of T-P} (the first one in the ISR),
  * {@code followers of T-P}, {@code replicas of T-P}, {@code active controller}, {@code other controllers},
- * {@code all brokers}, {@code all controllers}, {@code all nodes}, {@code rack NAME}, {@code host NAME}, a node id, or a
- * name that an earlier step gave.
+ * {@code all brokers}, {@code all controllers}, {@code all nodes}, {@code rack NAME}, {@code host NAME},
+ * {@code coordinator of PROCESSOR}, a node id, or a name that an earlier step gave.
  */
 public record NodeWords(Kind kind, String argument) {
+    static final String COORDINATOR_OF = "coordinator of ";
+
     private static final Pattern OF =
             Pattern.compile("(leader|follower|followers|replicas) of ([A-Za-z0-9._-]+-[0-9]+)");
 
-    /** How the nodes are named. The argument is a partition, a place, a node id or a name, or else empty. */
+    /** How the nodes are named. The argument is a partition, a processor, a place, a node id, a name, or empty. */
     public enum Kind {
         LEADER,
         FOLLOWER,
         FOLLOWERS,
         REPLICAS,
+        COORDINATOR,
         ACTING_CONTROLLER,
         OTHER_CONTROLLERS,
         ALL_BROKERS,
@@ -43,6 +46,9 @@ public record NodeWords(Kind kind, String argument) {
         }
         if (words.startsWith(Layout.RACK) || words.startsWith(Layout.HOST)) {
             return new NodeWords(Kind.PLACE, words);
+        }
+        if (words.startsWith(COORDINATOR_OF)) {
+            return new NodeWords(Kind.COORDINATOR, words.substring(COORDINATOR_OF.length()));
         }
         Matcher of = OF.matcher(words);
         if (of.matches()) {

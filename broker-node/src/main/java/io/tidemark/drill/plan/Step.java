@@ -18,6 +18,7 @@ public record Step(long atMs, Action action, String node, String as, Map<String,
 
     private static final List<String> ORDER = List.of(
             "until",
+            "processor",
             "topic",
             "partition",
             "to",

@@ -16,10 +16,12 @@ final class StepReader {
     private static final long MOST_JUMP_MS = 1_000_000_000;
 
     private final ClusterPlan cluster;
+    private final WorkloadPlan workload;
     private final Set<String> names = new HashSet<>();
 
-    StepReader(ClusterPlan cluster) {
+    StepReader(ClusterPlan cluster, WorkloadPlan workload) {
         this.cluster = cluster;
+        this.workload = workload;
     }
 
     List<Step> read(YamlNode node) {
@@ -94,11 +96,14 @@ final class StepReader {
         return node.text();
     }
 
-    private static void checkAwait(YamlNode item, Map<String, String> arguments) {
+    private void checkAwait(YamlNode item, Map<String, String> arguments) {
         String until = arguments.get("until");
-        boolean ofOne = !Set.of("full-isr", "acks", "repaired").contains(until);
+        boolean ofOne = !Set.of("full-isr", "acks", "commits", "repaired").contains(until);
         if (ofOne && !arguments.containsKey("partition")) {
             throw item.wrong("await " + until + " needs partition");
+        }
+        if (until.equals("commits") && workload.processors().isEmpty()) {
+            throw item.wrong("await commits needs a processor in the workload");
         }
         if (until.equals("isr-size") != arguments.containsKey("size")) {
             throw item.wrong("size is only for await isr-size, which needs it");
@@ -177,6 +182,9 @@ final class StepReader {
             case LEADER, FOLLOWER, FOLLOWERS, REPLICAS -> {
                 return node.text().replace(words.argument(), DrillReader.partition(node, words.argument(), cluster));
             }
+            case COORDINATOR -> {
+                return NodeWords.COORDINATOR_OF + processor(node, words.argument());
+            }
             case ID -> {
                 if (!cluster.layout().nodes().contains(Integer.valueOf(words.argument()))) {
                     throw node.wrong("unknown node " + words.argument() + "; the cluster has "
@@ -195,8 +203,19 @@ final class StepReader {
         return node.text();
     }
 
+    /** Returns the name in the cluster of the processor that the file calls {@code name}. */
+    private String processor(YamlNode node, String name) {
+        if (workload.processors().stream().noneMatch(plan -> plan.name().equals(cluster.prefix() + name))) {
+            throw node.wrong("the drill has no processor " + name);
+        }
+        return cluster.prefix() + name;
+    }
+
     private String argument(String name, YamlNode value) {
         switch (name) {
+            case "processor" -> {
+                return processor(value, value.text());
+            }
             case "partition" -> {
                 return DrillReader.partition(value, value.text(), cluster);
             }
@@ -209,11 +228,7 @@ final class StepReader {
                 return settings(value);
             }
             case "topic" -> {
-                if (cluster.topics().stream()
-                        .noneMatch(topic -> topic.name().equals(cluster.prefix() + value.text()))) {
-                    throw value.wrong("the drill has no topic " + value.text());
-                }
-                return cluster.prefix() + value.text();
+                return DrillReader.topic(value, cluster).name();
             }
             case "file" -> {
                 if (value.text().startsWith("/")
@@ -249,7 +264,16 @@ final class StepReader {
                 return oneOf(value, "preferred", "unclean");
             }
             case "until" -> {
-                return oneOf(value, "full-isr", "no-leader", "new-leader", "isr-size", "acks", "moved", "repaired");
+                return oneOf(
+                        value,
+                        "full-isr",
+                        "no-leader",
+                        "new-leader",
+                        "isr-size",
+                        "acks",
+                        "commits",
+                        "moved",
+                        "repaired");
             }
             default -> throw value.wrong("unknown argument " + name);
         }

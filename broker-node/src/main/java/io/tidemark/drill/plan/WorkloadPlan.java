@@ -1,12 +1,14 @@
 package io.tidemark.drill.plan;
 
+import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import java.util.List;
 
-/** The producers and consumers that run while faults happen; each uses all partitions of the drill's topics. */
-public record WorkloadPlan(List<ProducerPlan> producers, List<ConsumerPlan> consumers) {
+/** The clients that run while faults happen. Each producer and consumer uses all partitions of the drill's topics. */
+public record WorkloadPlan(List<ProducerPlan> producers, List<ConsumerPlan> consumers, List<ProcessorPlan> processors) {
     public WorkloadPlan {
         producers = List.copyOf(producers);
         consumers = List.copyOf(consumers);
+        processors = List.copyOf(processors);
     }
 
     /**
@@ -28,4 +30,17 @@ public record WorkloadPlan(List<ProducerPlan> producers, List<ConsumerPlan> cons
      *     assigned
      */
     public record ConsumerPlan(String name, int members) {}
+
+    /**
+     * A client that reads one topic and writes a result for each record to other topics, in transactions that also
+     * commit its offsets.
+     *
+     * @param name its transactional id and its group id; has the same prefix as the drill's topics
+     * @param abortEvery it aborts every n-th transaction on purpose; 0 for none
+     */
+    public record ProcessorPlan(String name, TopicPlan from, List<TopicPlan> to, int abortEvery) {
+        public ProcessorPlan {
+            to = List.copyOf(to);
+        }
+    }
 }

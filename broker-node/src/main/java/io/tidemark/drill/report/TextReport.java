@@ -6,6 +6,7 @@ import io.tidemark.drill.plan.Measure;
 import io.tidemark.drill.report.DrillOutcome.Line;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Shows the outcome of a drill as text, for the terminal. */
 public final class TextReport {
@@ -28,7 +29,7 @@ public final class TextReport {
     private static String measure(Line line, String meaning) {
         return String.format(
                 Locale.ROOT,
-                "  %s %-17s %12s   expected %-12s %s%n",
+                "  %s %-18s %12s   expected %-12s %s%n",
                 line.holds() ? "ok " : "NOT",
                 line.measure().key(),
                 line.value().map(String::valueOf).orElse("not measured"),
@@ -87,7 +88,7 @@ public final class TextReport {
     public static String summary(DrillOutcome outcome) {
         return String.format(
                 Locale.ROOT,
-                "%-4s %-28s %8d acked %4d lost %4d dup %4d acks-one-lost  unavailable %6s ms  full ISR %6s ms",
+                "%-4s %-28s %8d acked %4d lost %4d dup %4d acks-one-lost  unavailable %6s ms  full ISR %6s ms%s",
                 outcome.held() ? "HELD" : "NOT",
                 outcome.drill().name() + (outcome.kafka() ? " (Kafka)" : ""),
                 outcome.acked(),
@@ -95,7 +96,16 @@ public final class TextReport {
                 outcome.found().getOrDefault(Measure.DUPLICATED, 0L),
                 outcome.found().getOrDefault(Measure.ACKS_ONE_LOST, 0L),
                 figure(outcome, Measure.UNAVAILABLE_MS),
-                figure(outcome, Measure.FULL_ISR_MS));
+                figure(outcome, Measure.FULL_ISR_MS),
+                transactions(outcome));
+    }
+
+    private static String transactions(DrillOutcome outcome) {
+        return outcome.lines().stream()
+                .map(Line::measure)
+                .filter(Measure::isOfTransactions)
+                .map(measure -> "  " + figure(outcome, measure) + " " + measure.key())
+                .collect(Collectors.joining());
     }
 
     private static String figure(DrillOutcome outcome, Measure measure) {

@@ -27,6 +27,8 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -257,6 +259,26 @@ final class Admins implements AutoCloseable {
 
     int actingController() {
         return get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
+    }
+
+    /** Returns the state of a transactional id at its coordinator. */
+    TransactionDescription transaction(String id) {
+        TransactionDescription[] found = {null};
+        insist(
+                "the coordinator of " + id,
+                () -> found[0] = get(admin.describeTransactions(List.of(id)).description(id)));
+        return found[0];
+    }
+
+    /** Returns the producers that the leader of the partition knows. */
+    List<ProducerState> producers(TopicPartition partition) {
+        List<ProducerState> found = new ArrayList<>();
+        insist(
+                "the producers of " + partition,
+                () -> found.addAll(
+                        get(admin.describeProducers(List.of(partition)).partitionResult(partition))
+                                .activeProducers()));
+        return found;
     }
 
     void configure(String topic, Map<String, String> settings) {

@@ -7,6 +7,7 @@ import io.tidemark.drill.judge.AckDelays;
 import io.tidemark.drill.judge.Availability;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
+import io.tidemark.drill.judge.Findings;
 import io.tidemark.drill.judge.PartitionMeasures;
 import io.tidemark.drill.judge.Promises;
 import io.tidemark.drill.judge.Reckoning;
@@ -15,6 +16,7 @@ import io.tidemark.drill.judge.TakeOver;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.Measure;
+import io.tidemark.drill.plan.Step;
 import io.tidemark.drill.report.DrillOutcome;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -88,6 +91,8 @@ final class DrillRun {
                 admins.create(topic, cluster.isOwn(), made);
             }
             conditions.awaitAgreedFullIsr(SETTLE_S);
+            // Before the rehearsal, because a transactional id has no coordinator until it is used.
+            load.processors().start();
             if (guard != StopGuard.NONE) {
                 journal.tell("asking safe-to-stop for each step");
                 guard.rehearse(drill.steps(), new NodeFinder(cluster, admins)::find);
@@ -101,8 +106,8 @@ final class DrillRun {
                 throw e;
             }
             startMs = journal.loadRuns();
-            boolean healed = faults(injector, conditions);
-            return reckon(load, injector, sampler, () -> {
+            boolean healed = faults(injector, conditions, load.processors());
+            return reckon(load, injector, sampler, admins, () -> {
                 if (injector.isClosed()) {
                     // The clean-up is under way already, so whatever was found meanwhile is no verdict.
                     throw new DrillException("the drill was interrupted");
@@ -151,9 +156,12 @@ final class DrillRun {
     }
 
     /** Carries out the steps and undoes them; returns true if everything could be undone. */
-    private boolean faults(FaultInjector injector, Conditions conditions) {
+    private boolean faults(FaultInjector injector, Conditions conditions, Processors processors) {
         conditions.rememberLeaders();
-        boolean done = attempt("the steps", () -> Schedule.run(drill.steps(), startMs, injector::run));
+        Function<Step, Runnable> actor =
+                step -> step.action().isForProcessor() ? processors.run(step, journal::tell) : injector.run(step);
+        boolean done = attempt("the steps", () -> Schedule.run(drill.steps(), startMs, actor));
+        processors.release();
         if (done) {
             journal.tell("all steps are done; the load runs for " + drill.lengthMs() / 1000.0 + " s at least");
             // Faults that no step has undone last until the planned end of the load.
@@ -170,9 +178,15 @@ final class DrillRun {
     }
 
     /** @param cleaning runs after everything has been examined */
-    private DrillOutcome reckon(Load load, FaultInjector injector, Sampler sampler, Runnable cleaning) {
+    private DrillOutcome reckon(Load load, FaultInjector injector, Sampler sampler, Admins admins, Runnable cleaning) {
         attempt("ending the load", load::finishWriting);
         journal.tell("the load has ended; reading everything back");
+        attempt("ending the processors", load.processors()::finish);
+        attempt("reading the results", () -> {
+            Findings findings = load.processors().judge(admins);
+            found.putAll(findings.counts());
+            examples.putAll(findings.examples());
+        });
         Map<TopicPartition, List<ReadRecord>> records = new HashMap<>();
         attempt("reading back", () -> records.putAll(load.readBack()));
         problems.addAll(load.failures());

@@ -254,7 +254,8 @@ final class FaultInjector {
                         step.argument("type").equals("unclean") ? ElectionType.UNCLEAN : ElectionType.PREFERRED);
             // The nodes already have their name.
             case NOTE -> {}
-            case AWAIT -> throw new IllegalStateException("not an act");
+            case AWAIT, HOLD_TRANSACTION, COMMIT_TRANSACTION, ABORT_TRANSACTION, CRASH_PROCESSOR ->
+                throw new IllegalStateException(step.words() + " does not act on the cluster");
         }
     }
 

@@ -33,6 +33,7 @@ final class Load {
     private final List<Writing> writings = new ArrayList<>();
     private final Map<String, List<WatchedConsumer>> readers = new TreeMap<>();
     private final Set<String> groups = new TreeSet<>();
+    private final Processors processors;
     /** Offset from System.nanoTime, in ms, to the wall clock. */
     private final long wallMinusNanosMs = System.currentTimeMillis() - System.nanoTime() / 1_000_000;
 
@@ -45,6 +46,7 @@ final class Load {
     Load(String bootstrap, List<TopicPartition> partitions, WorkloadPlan plan, String run) {
         this.bootstrap = bootstrap;
         this.partitions = List.copyOf(partitions);
+        this.processors = new Processors(bootstrap, plan);
         for (int index = 0; index < plan.producers().size(); index++) {
             for (TopicPartition partition : partitions) {
                 writings.add(writing(index, plan.producers().get(index), partition));
@@ -64,6 +66,7 @@ final class Load {
             }
             readers.put(consumer.name(), members);
         }
+        plan.processors().forEach(processor -> groups.add(processor.name()));
     }
 
     private Writing writing(int index, ProducerPlan plan, TopicPartition partition) {
@@ -77,7 +80,11 @@ final class Load {
         return new Writing(index, plan, partition, ledger, writer);
     }
 
-    /** Starts all clients, and returns when every producer has its first acks and every consumer its first records. */
+    Processors processors() {
+        return processors;
+    }
+
+    /** Starts the producers and consumers, and returns when all have their first acks or their first records. */
     void start() {
         started = true;
         writings.forEach(writing -> writing.writer.start());
@@ -132,8 +139,9 @@ final class Load {
         stopReading();
     }
 
-    /** Stops the consumers; repeated calls have no effect. */
+    /** Stops the consumers and the processors; repeated calls have no effect. */
     void stopReading() {
+        processors.stop();
         readers.values().forEach(members -> members.forEach(WatchedConsumer::stop));
     }
 
@@ -195,6 +203,7 @@ final class Load {
                 failures.add("consumer " + name + " ended: " + member.failure());
             }
         }));
+        failures.addAll(processors.failures());
         return failures;
     }
 

@@ -51,6 +51,7 @@ final class NodeFinder {
             case ALL_CONTROLLERS -> cluster.controllers();
             case ALL_NODES -> new TreeSet<>(cluster.nodes());
             case ACTING_CONTROLLER -> Set.of(successor(actingController(), cluster.controllers(), gone));
+            case COORDINATOR -> Set.of(successor(coordinator(meant.argument()), cluster.brokers(), gone));
             case OTHER_CONTROLLERS -> {
                 Set<Integer> others = cluster.controllers();
                 others.remove(actingController());
@@ -76,6 +77,10 @@ final class NodeFinder {
             return leader[0] >= 0;
         });
         return leader[0];
+    }
+
+    private int coordinator(String transactionalId) {
+        return admins.transaction(transactionalId).coordinatorId();
     }
 
     private Set<Integer> replicas(NodeWords meant, Set<Integer> gone) {

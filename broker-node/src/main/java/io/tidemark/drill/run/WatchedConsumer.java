@@ -11,6 +11,7 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -37,6 +38,20 @@ final class WatchedConsumer {
         WatchedConsumer consumer = new WatchedConsumer(settings(bootstrap, name), false, name);
         consumer.consumer.assign(partitions);
         return consumer;
+    }
+
+    /** Like {@link #assigned}, with read_committed. */
+    static WatchedConsumer ofCommitted(String bootstrap, String name, List<TopicPartition> partitions) {
+        WatchedConsumer consumer = new WatchedConsumer(committedSettings(bootstrap, name), false, name);
+        consumer.consumer.assign(partitions);
+        return consumer;
+    }
+
+    /** Returns the settings of a read_committed consumer that notices soon that a broker is gone. */
+    static Map<String, Object> committedSettings(String bootstrap, String name) {
+        Map<String, Object> settings = settings(bootstrap, name);
+        settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, IsolationLevel.READ_COMMITTED.toString());
+        return settings;
     }
 
     /** @param group id of the consumer group */

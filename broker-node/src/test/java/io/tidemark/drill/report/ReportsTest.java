@@ -39,8 +39,8 @@ class ReportsTest {
     private static final Drill DRILL = DrillReader.read("file", """
             name: example
             promise: What is <acked> & kept.
-            cluster: {topics: [{name: t}]}
-            workload: {producers: [{name: p, acks: all}]}
+            cluster: {topics: [{name: t}, {name: u}]}
+            workload: {producers: [{name: p, acks: all}], processors: [{name: c, from: t, to: [u]}]}
             steps: []
             length: 1s
             expect: {t-0: {repeated: {most: 3}}}
@@ -73,7 +73,7 @@ class ReportsTest {
     private static Map<Measure, Long> all(Map<Measure, Long> given) {
         EnumMap<Measure, Long> found = new EnumMap<>(Measure.class);
         for (Measure measure : Measure.values()) {
-            found.put(measure, 0L);
+            found.put(measure, Math.max(0, measure.usual().least()));
         }
         found.putAll(given);
         return found;
@@ -97,6 +97,16 @@ class ReportsTest {
         assertThat(text)
                 .contains("NOT lost", "UNEXPLAINED", "<- kill 1", "+0.500 s t-0: broker 1 lost")
                 .endsWith(TextReport.summary(outcome(Map.of(Measure.LOST, 2L), 5, List.of())) + "\n");
+    }
+
+    @Test
+    void tornTransactionIsInEveryFormat() throws Exception {
+        DrillOutcome outcome = outcome(all(Map.of(Measure.TORN, 2L)), 5, List.of());
+
+        assertThat(TextReport.summary(outcome)).startsWith("NOT").contains(" 2 torn ");
+        assertThat(HtmlReport.of(outcome)).contains("<tr class=\"bad\"><td>torn</td>");
+        assertThat(new ObjectMapper().readTree(JsonReport.of(outcome)).at("/measures/torn/value").asLong())
+                .isEqualTo(2);
     }
 
     @Test

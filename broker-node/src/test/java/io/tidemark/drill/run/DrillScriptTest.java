@@ -80,6 +80,39 @@ class DrillScriptTest {
         }
     }
 
+    /** TX1, then a client that dies with an open transaction. */
+    @Test
+    void resultsAreWrittenExactlyOnceThroughAMissingLeaderAndACrashedClient() throws Exception {
+        Path file = Files.writeString(directory.resolve("once.yaml"), """
+                name: once
+                promise: Each result is read once.
+                cluster:
+                  controllers: 1
+                  settings: {broker: {transaction.state.log.num.partitions: 1}}
+                  topics: [{name: orders}, {name: receipts, assignment: [[3]], configs: {min.insync.replicas: 1}}]
+                workload:
+                  producers: [{name: steady, acks: all, rate: 50}]
+                  processors: [{name: billing, from: orders, to: [receipts], abort-every: 3}]
+                keeps: {replicas: none}
+                steps:
+                  - {at: 0s, do: note, node: coordinator of billing, as: coordinator}
+                  - {at: 0s, do: hold-transaction, processor: billing}
+                  - {at: 0s, do: stop, node: 3}
+                  - {at: 0s, do: await, until: no-leader, partition: receipts-0}
+                  - {at: 0s, do: commit-transaction, processor: billing}
+                  - {at: 0s, do: start, node: 3}
+                  - {at: 0s, do: hold-transaction, processor: billing}
+                  - {at: 0s, do: crash-processor, processor: billing}
+                  - {at: 0s, do: await, until: commits}
+                length: 1s
+                expect: {committed: {least: 6}, aborted: {least: 2}, unexplained: any}
+                """);
+
+        Result result = drill("run", file.toString(), "--data", directory.toString(), "--report", directory.toString());
+
+        assertThat(result.status).as(result.output).isZero();
+    }
+
     @Test
     void rackAndActiveControllerAreUnpluggedForATime() throws Exception {
         TestSoftware.require(TestSoftware.HOSTS);
