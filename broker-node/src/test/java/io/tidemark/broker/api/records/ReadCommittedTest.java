@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.TestBroker;
+import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.Transactions;
 import io.tidemark.broker.health.BrokerMetrics;
 import io.tidemark.broker.log.Batches;
 import io.tidemark.broker.partition.FollowingPartition;
@@ -12,6 +14,7 @@ import io.tidemark.broker.partition.NoFetchers;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.scrub.Copy;
+import io.tidemark.broker.transaction.TransactionSettings;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
@@ -75,6 +78,20 @@ class ReadCommittedTest extends HandDrivenBroker {
                 then.accept(repairs ? new Copy(sent.get((int) offset), offset + 1, 0) : null);
             }
         });
+        // There is no coordinator, so a leader's questions about its open transactions stay unanswered.
+        new Transactions(new TransactionContext(
+                1,
+                TestBroker.LISTENER,
+                TransactionSettings.DEFAULTS,
+                1 << 20,
+                quorum,
+                partitions,
+                null,
+                image -> {},
+                null,
+                null,
+                System::currentTimeMillis,
+                () -> 0));
         quorum.register(2, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", 2));
         quorum.submit(new QuorumCommand.CreateTopics(
                 List.of(new QuorumCommand.NewTopic("t", 1, 2, List.of(), Map.of())), false, "test"));
