@@ -121,8 +121,9 @@ writes 1,000 records a second to a topic with three replicas. Meanwhile the brok
 killed and started again, and the one that coordinates the library's group is paused until another one does. Every record
 carries a number, so that one that is lost or out of order is noticed. "Again" counts repetitions, which at-least-once allows.
 
-Tidemark has no transactions yet, and refuses a producer with a \`transactional.id\` with an error that says so. Hence nothing
-here is exactly-once: leave \`processing.guarantee\` (Streams) and \`exactly.once.source.support\` (Connect) at their defaults.
+Streams runs with \`exactly_once_v2\` and has more faults: a leader, a transaction coordinator and the group coordinator
+are killed, one instance shuts down, and the other one is killed in a transaction. Its output is read with
+\`read_committed\`. The other libraries run at least once.
 
 | library | promise | measured |
 | --- | --- | --- |

@@ -19,7 +19,7 @@ import java.util.concurrent.Future;
 import org.apache.kafka.connect.cli.ConnectDistributed;
 
 /** A distributed Connect worker copies a growing file to a topic, and the topic to another file. */
-final class Connect implements Ecosystem.Program {
+final class Connect implements Program {
     private static final String TOPIC = "connect-work";
     private static final String GROUP = "connect-cluster";
 

@@ -18,7 +18,7 @@ import org.apache.kafka.connect.mirror.MirrorMaker;
  * MirrorMaker 2 copies a topic to a second cluster, with the offsets of a consumer group. The group reads a part here and goes on
  * over there.
  */
-final class Mirror implements Ecosystem.Program {
+final class Mirror implements Program {
     private static final String TOPIC = "mirror-work";
     private static final String COPY = "here." + TOPIC;
     private static final String GROUP = "mirror-group";

@@ -21,7 +21,7 @@ final class Numbers {
     private final BiFunction<String, Long, Future<?>> send;
     private final Queue<Future<?>> sent = new ConcurrentLinkedQueue<>();
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-    private long next;
+    private volatile long next;
 
     /** @param send sends a key and a value, and returns what is done when it is acknowledged */
     Numbers(long first, BiFunction<String, Long, Future<?>> send) {
@@ -31,10 +31,12 @@ final class Numbers {
     }
 
     static KafkaProducer<String, Long> producer(Cluster cluster) {
+        return producer(cluster.bootstrap());
+    }
+
+    static KafkaProducer<String, Long> producer(String bootstrap) {
         return new KafkaProducer<>(
-                Map.of("bootstrap.servers", cluster.bootstrap(), "acks", "all"),
-                new StringSerializer(),
-                new LongSerializer());
+                Map.of("bootstrap.servers", bootstrap, "acks", "all"), new StringSerializer(), new LongSerializer());
     }
 
     /** Writes to a topic from 0 on. */
@@ -51,6 +53,11 @@ final class Numbers {
             }
         }
         next++;
+    }
+
+    /** Returns the first number that has not been sent so far. */
+    long sent() {
+        return next;
     }
 
     /** Returns the first number that was not written, when all others are acknowledged; fails if one is not. */

@@ -29,7 +29,7 @@ import org.springframework.util.backoff.FixedBackOff;
  * error handler then has to bring again before any later one of their partition, and always for one, which goes to the
  * dead-letter topic. Between two runs the application changes from classic groups to the new protocol.
  */
-final class SpringKafka implements Ecosystem.Program {
+final class SpringKafka implements Program {
     private static final String TOPIC = "spring-work";
     private static final String DEAD_LETTERS = TOPIC + "-dlt";
     private static final String GROUP = "spring-group";
