@@ -13,7 +13,8 @@
 #   --minutes M   runs seeds for M minutes
 #   --from N      the first seed (1); from 1000000000 on, the topics are compacted; from 2000000000 on, bits flip;
 #                 from 3000000000 on, machines become slow instead; from 4000000000 on, clients use transactions in
-#                 short runs; from 5000000000 on, in runs of the usual length beside the usual clients
+#                 short runs; from 5000000000 on, in runs of the usual length beside the usual clients;
+#                 from 6000000000 on, one plot of transactions is the only fault
 #   --transactions  the same as --from 4000000000
 #   --each        prints a line for each seed
 #   --events N    events to show of a failed seed's trace (60)

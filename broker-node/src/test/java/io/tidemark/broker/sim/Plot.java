@@ -60,11 +60,25 @@ enum Plot {
     /** A second producer starts with the same id, while the first one pauses. */
     RIVAL(Situation.TX25_OLD_CLIENT_BECOMES_NEW, Situation.TX26_FENCED_PRODUCER_GOES_ON);
 
+    /** From this seed on, one plot is the only fault, for a thousand seeds each. Add new plots at the end. */
+    static final long FIRST_SEED = 6_000_000_000L;
+
+    private static final int SEEDS_EACH = 1_000;
+
     @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
     private final List<Situation> aims;
 
     Plot(Situation... aims) {
         this.aims = List.of(aims);
+    }
+
+    /** Returns the plot that is the only fault of this seed; null if there is none. */
+    static Plot ofSeed(long seed) {
+        return seed < FIRST_SEED ? null : values()[(int) ((seed - FIRST_SEED) / SEEDS_EACH % values().length)];
+    }
+
+    long firstSeed() {
+        return FIRST_SEED + (long) ordinal() * SEEDS_EACH;
     }
 
     /** The situations that this plot reaches without any other fault. */

@@ -123,23 +123,19 @@ final class Simulation {
 
     /** @param faulty false for a cluster without faults */
     Simulation(long seed, boolean faulty) {
-        this(seed, null, null, faulty ? UnaryOperator.identity() : Profile::quiet);
+        this(seed, null, faulty ? UnaryOperator.identity() : Profile::quiet);
     }
 
     /** Creates the cluster of that seed, with one kind of crash as the only fault. */
     Simulation(long seed, Trial trial) {
-        this(seed, trial, null, drawn -> drawn.of(trial));
+        this(seed, trial, drawn -> drawn.of(trial));
     }
 
-    /** Creates a cluster with transactions, in which this plot is the only fault. */
-    Simulation(long seed, Plot plot) {
-        this(TRANSACTIONS_FROM + seed, null, plot, drawn -> drawn.quiet().withMinIsr(2));
-    }
-
-    private Simulation(long seed, Trial trial, Plot plot, UnaryOperator<Profile> change) {
+    private Simulation(long seed, Trial trial, UnaryOperator<Profile> change) {
         this.seed = seed;
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
+        Plot plot = Plot.ofSeed(seed);
         this.healAt = plot != null ? PLOT_HEAL_AT : brief() ? BRIEF_HEAL_AT : HEAL_AT;
         this.transactions = seed < TRANSACTIONS_FROM
                 ? null
@@ -148,7 +144,8 @@ final class Simulation {
                         plot == null ? TransactionProfile.of(chance.fork()) : TransactionProfile.of(plot),
                         chance.fork());
         Profile drawn = Profile.of(chance.fork(), compacts() || decays());
-        this.profile = change.apply(slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn);
+        drawn = slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn;
+        this.profile = change.apply(plot == null ? drawn : drawn.quiet().withMinIsr(2));
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
         this.controllers = new Controllers(queue, trace, chance.fork(), checks);
@@ -185,7 +182,7 @@ final class Simulation {
 
     /** True for the short runs with transactions, which leave the checks of fetches (I14) to the other seeds. */
     boolean brief() {
-        return seed >= TRANSACTIONS_FROM && seed < MIXED_FROM;
+        return seed >= TRANSACTIONS_FROM && seed < MIXED_FROM || seed >= Plot.FIRST_SEED;
     }
 
     boolean compacts(String topic) {

@@ -29,6 +29,7 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 final class Situations {
     /** A moment in the life of a transaction. */
     enum Moment {
+        PARTITIONS_REPLICATED,
         END_ARRIVES,
         DECISION_REPLICATED,
         EPOCH_REPLICATED,
@@ -216,6 +217,9 @@ final class Situations {
                     Situation.TX25_OLD_CLIENT_BECOMES_NEW);
             if (!record.newClient()) {
                 usedByOldClients.add(record.id());
+            }
+            if (run == null) {
+                cue(Moment.PARTITIONS_REPLICATED, coordinator, record.id(), null);
             }
         } else if (record.ending()) {
             BatchContent.State first = unexposedDecisions.remove(record.id());

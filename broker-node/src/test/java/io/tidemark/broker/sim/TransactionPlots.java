@@ -98,10 +98,12 @@ final class TransactionPlots {
             sim.network().doom(ApiKeys.ADD_PARTITIONS_TO_TXN, Network.Fate.LATE);
             return;
         }
-        // Answers are slow on the way to one broker, so that a marker of a later connection may overtake them.
-        sim.network().doom(ApiKeys.ADD_PARTITIONS_TO_TXN, Network.Fate.ANSWER_LATE);
-        sim.network().doom(ApiKeys.PRODUCE, Network.Fate.ANSWER_LOST);
+        // An old client aborts while its batch waits for the coordinator's yes, which the marker then overtakes.
         work.applications().forEach(application -> application.plan(Course.IMPATIENT));
+        at(Plot.LATE_REGISTRATION, Moment.PARTITIONS_REPLICATED, cue -> !work.application(cue.id()).isNew(), cue -> {
+            sim.network().doom(ApiKeys.ADD_PARTITIONS_TO_TXN, Network.Fate.ANSWER_LATE);
+            sim.network().doom(ApiKeys.PRODUCE, Network.Fate.ANSWER_LOST);
+        });
     }
 
     private void coordinatorDiesDecided() {
@@ -200,6 +202,9 @@ final class TransactionPlots {
                     sim.operator().copyOrRestore(machine);
                 }
             });
+            if (chance.oneIn(2)) {
+                work.leaveSingleAlone();
+            }
             then(Moment.COMPLETE_REPLICATED, cue, complete -> in(chance.delay(SECOND / 2, SECOND), () -> {
                 if (machine.hasCopy()) {
                     sim.operator().copyOrRestore(machine);

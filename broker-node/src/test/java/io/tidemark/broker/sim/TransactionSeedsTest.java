@@ -32,7 +32,7 @@ class TransactionSeedsTest {
         long committed = 0;
         long aborted = 0;
         for (long seed = Simulation.TRANSACTIONS_FROM; seed < Simulation.TRANSACTIONS_FROM + SEEDS; seed++) {
-            TransactionalWork work = holds(new Simulation(seed), "scripts/dev/sim.sh --seed " + seed);
+            TransactionalWork work = holds(seed);
             committed += work.decided(true);
             aborted += work.decided(false);
         }
@@ -52,28 +52,26 @@ class TransactionSeedsTest {
     @EnumSource(Plot.class)
     void plotReachesItsSituations(Plot plot) {
         Set<Situation> missing = new TreeSet<>(plot.aims());
-        int seed = 0;
-        do {
-            Simulation simulation = new Simulation(++seed, plot);
-            missing.removeAll(holds(simulation, plot + " with seed " + seed).situations().reached());
-        } while (!missing.isEmpty() && seed < SEEDS);
+        for (long seed = plot.firstSeed(); !missing.isEmpty() && seed < plot.firstSeed() + SEEDS; seed++) {
+            missing.removeAll(holds(seed).situations().reached());
+        }
         assertThat(missing).isEmpty();
     }
 
     /** TX15, TX16. */
     @Test
     void withoutFaultsNoProducerIsToldToWait() {
-        TransactionalWork work = holds(new Simulation(1, Plot.BACK_TO_BACK), "back to back");
+        TransactionalWork work = holds(Plot.BACK_TO_BACK.firstSeed());
         assertThat(work.situations().reached())
                 .contains(Situation.TX15_REQUEST_WHILE_ENDING)
                 .doesNotContain(Situation.TOLD_TO_WAIT);
     }
 
-    private static TransactionalWork holds(Simulation simulation, String name) {
-        errors.watch(simulation);
+    private static TransactionalWork holds(long seed) {
+        Simulation simulation = errors.watch(seed);
         Simulation.Outcome outcome = simulation.run(SimulationTest.LAST_EVENTS);
         assertThat(outcome.breach())
-                .as("%s%n%s", name, String.join("\n", outcome.last()))
+                .as("scripts/dev/sim.sh --seed %d%n%s", seed, String.join("\n", outcome.last()))
                 .isNull();
         return simulation.transactions();
     }

@@ -109,7 +109,7 @@ final class TransactionalProducer {
             end(course != Course.ABORT, course == Course.NEW_EPOCH);
             return;
         }
-        List<Target> all = sim.transactions().targets();
+        List<Target> all = sim.transactions().openTargets();
         List<Target> targets = course == Course.WIDE
                 ? all
                 : Stream.generate(() -> chance.of(all)).limit(chance.between(1, 3)).distinct().toList();

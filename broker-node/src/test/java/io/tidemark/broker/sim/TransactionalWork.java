@@ -39,6 +39,7 @@ final class TransactionalWork {
     private final List<CommittedReader> readers = new ArrayList<>();
 
     private boolean coordinatorsRun;
+    private boolean singleIsLeftAlone;
 
     TransactionalWork(Simulation sim, TransactionProfile profile, Chance chance) {
         this.sim = sim;
@@ -126,6 +127,18 @@ final class TransactionalWork {
             }
         }
         return targets;
+    }
+
+    /** Returns the partitions that the next writes may choose. */
+    List<Target> openTargets() {
+        return targets().stream()
+                .filter(target -> !singleIsLeftAlone || !target.topic().equals(SINGLE))
+                .toList();
+    }
+
+    /** Ends the transactional writes to the single replica, so that only its leader can notice what is left open. */
+    void leaveSingleAlone() {
+        singleIsLeftAlone = true;
     }
 
     /** True if a request for this partition may reach that of an earlier or later topic with the same name. */
