@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Runs a small program with each of Spring Kafka, Kafka Streams, Kafka Connect and MirrorMaker 2 against a cluster, while one
-# broker is killed and another one paused, and checks every record from end to end.
+# Runs a small program with each of Spring Kafka, Kafka Streams, Kafka Connect, MirrorMaker 2 and Flink against a
+# cluster, while brokers and the programs are killed, and checks every record from end to end.
 #
-# usage: scripts/dev/ecosystem.sh [--only PROGRAM]... [--out FILE] [--inventory FILE] [--keep DIR]
+# usage: scripts/dev/ecosystem.sh [--flink] [--only PROGRAM]... [--out FILE] [--inventory FILE] [--keep DIR]
 #
-#   --only PROGRAM    spring, streams, connect or mirror; may be given more than once
-#   --out FILE        writes the table of results to FILE (docs/ECOSYSTEM.md is made so)
+#   --flink           runs Flink too, which is left out by default
+#   --only PROGRAM    spring, spring-transactions, streams, connect, mirror or flink; may be given more than once
+#   --out FILE        runs all programs and writes the table of results to FILE (docs/ECOSYSTEM.md is made so)
 #   --inventory FILE  another cluster than config/local-3x3.conf; it is started in a temporary directory and removed
 #   --keep DIR        where logs go (default: target/ecosystem)
 #
@@ -15,14 +16,16 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 HERE=$ROOT/scripts/dev/ecosystem
-PROGRAMS=(spring streams connect mirror)
+PROGRAMS=(spring spring-transactions streams connect mirror flink)
 only=()
+flink=
 out=
 inventory=$ROOT/config/local-3x3.conf
 keep=$ROOT/target/ecosystem
 while [[ $# -gt 0 ]]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
+    --flink) flink=yes; shift ;;
     --only)
       [[ $# -ge 2 && " ${PROGRAMS[*]} " == *" $2 "* ]] || die "$1 needs one of: ${PROGRAMS[*]}"
       only+=("$2")
@@ -34,24 +37,31 @@ while [[ $# -gt 0 ]]; do
     *) die "unknown argument $1 (--help explains)" ;;
   esac
 done
-[[ ${#only[@]} -gt 0 ]] || only=("${PROGRAMS[@]}")
-[[ -z $out || ${#only[@]} -eq ${#PROGRAMS[@]} ]] || die "--out needs all programs, and not --only"
+[[ -z $out || ${#only[@]} -eq 0 ]] || die "--out runs all programs, and excludes --only"
+[[ ${#only[@]} -gt 0 ]] || only=(spring spring-transactions streams connect mirror)
+runs() { [[ " ${only[*]} " == *" $1 "* ]]; }
+[[ -z $flink$out ]] || runs flink || only+=(flink)
 
 title_of() {
   case $1 in
-    spring) echo "Spring Kafka $(version_of spring-kafka)" ;;
+    spring*) echo "Spring Kafka $(version_of spring-kafka)" ;;
     streams) echo "Kafka Streams $(version_of kafka)" ;;
     connect) echo "Kafka Connect $(version_of kafka)" ;;
     mirror) echo "MirrorMaker 2, $(version_of kafka)" ;;
+    flink) echo "Flink $(version_of flink flink), connector $(version_of connector flink)" ;;
   esac
 }
 
-version_of() { sed -n "s/.*<$1\.version>\(.*\)<\/$1\.version>.*/\1/p" "$HERE/pom.xml"; }
+# Prints the version of the library $1 in the pom of the folder $2, by default the main one.
+version_of() { sed -n "s/.*<$1\.version>\(.*\)<\/$1\.version>.*/\1/p" "$HERE/${2:-.}/pom.xml"; }
 
 require_maven
 require_class_path
 export TIDEMARK_BUILT=yes
+# The brokers are restarted all the time: the optimizing compiler would only take processors from the programs.
+export TIDEMARK_JVM_OPTS=${TIDEMARK_JVM_OPTS:--XX:TieredStopAtLevel=1}
 fetch_libraries "$HERE" "the libraries"
+if runs flink; then fetch_libraries "$HERE/flink" Flink; fi
 
 mkdir -p "$keep"
 work=$(mktemp -d "${TMPDIR:-/tmp}/tidemark-ecosystem.XXXXXX")
@@ -76,10 +86,15 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-mkdir "$work/classes"
+# Compiles the programs of the folder $1, and the shared classes that they use, into the folder $2.
+compile() {
+  "$(dirname "$(readlink -f "$JAVA")")/javac" -Xlint:all,-classfile,-path -Werror -proc:none -d "$2" \
+    -cp "$1/target/lib/*" -sourcepath "$HERE/src" "$1"/src/io/tidemark/ecosystem/*.java \
+    || die "the programs do not compile"
+}
+compile "$HERE" "$work/classes"
 cp -r "$HERE"/services/* "$work/classes"
-"$(dirname "$(readlink -f "$JAVA")")/javac" -Xlint:all,-classfile -Werror -proc:none -d "$work/classes" -cp "$HERE/target/lib/*" \
-  "$HERE"/src/io/tidemark/ecosystem/*.java || die "the programs do not compile"
+if runs flink; then compile "$HERE/flink" "$work/flink-classes"; fi
 
 "${cluster[@]}" format >"$keep/up.log"
 "${cluster[@]}" up >>"$keep/up.log"
@@ -87,7 +102,7 @@ bootstrap=$("${cluster[@]}" bootstrap)
 
 # MirrorMaker copies to a second cluster, of one node.
 port=$((20000 + RANDOM % 9000))
-if [[ " ${only[*]} " == *" mirror "* ]]; then
+if runs mirror; then
   "$ROOT/scripts/tidemark.sh" standalone --data "$work/other" --port "$port" >"$keep/other.log" 2>&1 &
   other=$!
   wait_for 120 grep -q "^TIDEMARK READY" "$keep/other.log" || die "the second cluster did not start; see $keep/other.log"
@@ -100,8 +115,10 @@ for program in "${only[@]}"; do
   before=$SECONDS
   echo "$(title_of "$program")"
   mkdir "$work/$program"
+  main=(-cp "$work/classes:$HERE/target/lib/*" io.tidemark.ecosystem.Ecosystem)
+  [[ $program != flink ]] || main=(-cp "$work/flink-classes:$HERE/flink/target/lib/*" io.tidemark.ecosystem.Flink)
   if ! "$JAVA" -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dlog4j2.configurationFile=$HERE/log4j2.xml" \
-    -cp "$work/classes:$HERE/target/lib/*" io.tidemark.ecosystem.Ecosystem "$program" "$work/$program.tsv" \
+    "${main[@]}" "$program" "$work/$program.tsv" \
     "$work/$program" "$bootstrap" "127.0.0.1:$port" "${cluster[@]}" 2>"$keep/$program.log"; then
     failed+=("$program")
     cp "$work/$program"/*.log "$keep/" 2>/dev/null || true
@@ -116,19 +133,35 @@ table() {
   cat <<END
 # Libraries on top of Kafka's clients, against Tidemark
 
-Made by \`scripts/dev/ecosystem.sh --out docs/ECOSYSTEM.md\`. Each library runs in a small program (\`scripts/dev/ecosystem/src\`) that
-writes 1,000 records a second to a topic with three replicas. Meanwhile the broker that leads the topic's first partition is
-killed and started again, and the one that coordinates the library's group is paused until another one does. Every record
-carries a number, so that one that is lost or out of order is noticed. "Again" counts repetitions, which at-least-once allows.
-
-Streams runs with \`exactly_once_v2\` and has more faults: a leader, a transaction coordinator and the group coordinator
-are killed, one instance shuts down, and the other one is killed in a transaction. Its output is read with
-\`read_committed\`. The other libraries run at least once.
+Made by \`scripts/dev/ecosystem.sh --out docs/ECOSYSTEM.md\`. Each library runs unmodified in a small program
+(\`scripts/dev/ecosystem\`) whose input grows by 1,000 records a second, against three brokers and topics with three
+replicas. Every record carries a number, so that one that is lost, repeated or out of order is noticed. "Again" counts
+repetitions where at-least-once allows them. Exactly-once output is read with \`read_committed\`; such a run also fails
+if a transaction stays open, or if no record was aborted. CI runs all programs but Flink's.
 
 | library | promise | measured |
 | --- | --- | --- |
 END
   printf '%s\n' "${rows[@]}"
+  cat <<'END'
+
+## Settings and faults
+
+A killed broker is started again when another one has taken over.
+
+| library | settings for exactly-once | faults of the brokers | faults of the program |
+| --- | --- | --- | --- |
+| Spring Kafka | none | a leader is killed, the group coordinator paused | the listener throws; a restart |
+| Spring Kafka, transactions | a `KafkaTransactionManager` in the container | the transaction coordinator is killed | the listener throws after it has written |
+| Kafka Streams | `processing.guarantee=exactly_once_v2` | a leader, a transaction coordinator and the group coordinator are killed | one instance shuts down, the other one is killed in a transaction |
+| Kafka Connect | none | a leader is killed, the group coordinator paused | a restart |
+| MirrorMaker 2 | none | in the source, a leader is killed and the group coordinator paused | a restart |
+| Flink | `DeliveryGuarantee.EXACTLY_ONCE`, and a `transaction.timeout.ms` of at most `transaction.max.timeout.ms` (15 minutes) | the coordinator of a checkpoint's open transaction and a leader are killed | the job fails twice and recovers from a checkpoint |
+
+When Flink recovers, it commits the transactions of its checkpoint again, with the old protocol. One that was already
+committed has a higher epoch by then, so the answer is `PRODUCER_FENCED` (T2.12). Flink logs an error that warns of data
+loss, and goes on; no record was lost in this run.
+END
 }
 
 [[ ${#failed[@]} -eq 0 ]] || die "failed: ${failed[*]}; logs are in $keep"

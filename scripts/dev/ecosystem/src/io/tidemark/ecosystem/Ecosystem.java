@@ -16,6 +16,7 @@ public final class Ecosystem {
     private static Program program(String name, String otherCluster) {
         return switch (name) {
             case "spring" -> new SpringKafka();
+            case "spring-transactions" -> new SpringTransactions();
             case "streams" -> new Streams();
             case "connect" -> new Connect();
             case "mirror" -> new Mirror(otherCluster);
