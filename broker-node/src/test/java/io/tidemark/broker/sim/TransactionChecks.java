@@ -186,7 +186,7 @@ final class TransactionChecks {
         situations.markerExposed(scan, batch, span);
         if (!scan.intact()) {
             // A lost ABORT marker leaves records open. Only the same epoch hides them from the next COMMIT (T3.4).
-            if (span != null && span.committed && span.owner.producer.epoch() != span.last().producerEpoch()) {
+            if (span != null && span.committed && span.epochsFrom(scan.highestStart()) > 1) {
                 throw new Violation("own marker", scan.name + " has " + span + ", with batches of a later epoch");
             }
             return;

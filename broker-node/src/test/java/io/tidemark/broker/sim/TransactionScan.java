@@ -35,8 +35,13 @@ final class TransactionScan {
             return batches.get(0).base();
         }
 
-        PartitionHistory.Batch last() {
-            return batches.get(batches.size() - 1);
+        /** Returns the number of producer epochs among its batches from that offset on. */
+        long epochsFrom(long offset) {
+            return batches.stream()
+                    .filter(batch -> batch.base() >= offset)
+                    .mapToInt(PartitionHistory.Batch::producerEpoch)
+                    .distinct()
+                    .count();
         }
 
         boolean aborted() {
