@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs Kafka's own integration tests (its @ClusterTest classes, from its Maven test jars) against Tidemark.
+# Runs Kafka's own integration tests, from its Maven test jars, against Tidemark: its @ClusterTest classes, and some
+# that extend IntegrationTestHarness.
 #
 # usage: scripts/dev/conformance.sh [--target tidemark|kafka] [--only CLASS]... [--ci | --store] [--keep DIR]
 #

@@ -61,7 +61,7 @@ public final class TidemarkInstance implements ClusterInstance {
                     controllerIds,
                     brokerIds,
                     config.brokerListenerName().value(),
-                    known(withoutFeatures(config)),
+                    withoutFeatures(config),
                     config.perServerOverrideProperties()));
         } catch (Nodes.RefusedException e) {
             throw new TestAbortedException(
@@ -69,11 +69,15 @@ public final class TidemarkInstance implements ClusterInstance {
         }
     }
 
-    /** Kafka has levels of features where Tidemark has a key: level 0 of group.version is no consumer protocol. */
+    /** Kafka has levels of features where Tidemark has keys: level 0 of group.version is no consumer protocol. */
     private static Map<String, String> withoutFeatures(ClusterConfig config) {
-        Map<String, String> properties = new HashMap<>(config.serverProperties());
+        Map<String, String> properties = new HashMap<>(known(config.serverProperties()));
         if (config.features().getOrDefault(Feature.GROUP_VERSION, (short) 1) == 0) {
             properties.put("group.coordinator.rebalance.protocols", "classic");
+        }
+        Short transactionVersion = config.features().get(Feature.TRANSACTION_VERSION);
+        if (transactionVersion != null) {
+            properties.put("transaction.version", transactionVersion.toString());
         }
         return properties;
     }

@@ -33,9 +33,8 @@ public final class Exclusions implements ExecutionCondition {
         if (context.getTestMethod().isEmpty()) {
             return ConditionEvaluationResult.enabled("a class");
         }
-        String className = context.getRequiredTestClass().getName();
         String method = context.getRequiredTestMethod().getName();
-        return TestName.of(className, method, context.getDisplayName())
+        return TestName.of(context.getRequiredTestClass(), method, context.getDisplayName())
                 .map(name -> judge(name, context))
                 .orElse(ConditionEvaluationResult.enabled("not a run against a cluster"));
     }

@@ -36,7 +36,11 @@ final class ResultLines implements TestExecutionListener {
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         String reason = result.getThrowable().map(ResultLines::reason).orElse("");
         switch (result.getStatus()) {
-            case SUCCESSFUL -> write(test, "pass", "");
+            case SUCCESSFUL -> {
+                if (test.isTest()) {
+                    write(test, "pass", "");
+                }
+            }
             case ABORTED -> write(test, "skip", reason);
             case FAILED -> {
                 if (test.isTest()) {
@@ -54,7 +58,7 @@ final class ResultLines implements TestExecutionListener {
         test.getSource()
                 .filter(MethodSource.class::isInstance)
                 .map(MethodSource.class::cast)
-                .flatMap(source -> TestName.of(source.getClassName(), source.getMethodName(), test.getDisplayName()))
+                .flatMap(source -> TestName.of(source.getJavaClass(), source.getMethodName(), test.getDisplayName()))
                 .ifPresent(name -> {
                     int ordinal = runs.merge(name, 1, Integer::sum);
                     Long start = startedAt.remove(test.getUniqueId());

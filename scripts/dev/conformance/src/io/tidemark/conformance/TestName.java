@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kafka.server.QuorumTestHarness;
 
 /**
  * What the lists call one run of a test: {@code org.example.FooTest.method} and {@code isolated} or {@code combined},
@@ -14,7 +15,12 @@ record TestName(String className, String method, String layout) {
     private static final Pattern LAYOUT = Pattern.compile("\\bType=Raft-(Isolated|Combined)\\b");
 
     /** Empty for what is no run of a test against a cluster. */
-    static Optional<TestName> of(String className, String method, String displayName) {
+    static Optional<TestName> of(Class<?> testClass, String method, String displayName) {
+        String className = testClass.getName();
+        if (QuorumTestHarness.class.isAssignableFrom(testClass)) {
+            // The harness of Kafka's older tests has only this layout.
+            return Optional.of(new TestName(className, method, "isolated"));
+        }
         Matcher found = LAYOUT.matcher(displayName);
         return found.find()
                 ? Optional.of(new TestName(className, method, found.group(1).toLowerCase(Locale.ROOT)))
