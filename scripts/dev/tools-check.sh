@@ -7,7 +7,8 @@
 # temporary directory and removes it. The tools write to topics and groups whose names begin with "tools-".
 #
 #   --out FILE        writes the table of results to FILE (docs/TOOLS.md is made so)
-#   --only WORD       only the rows whose tool or purpose contains WORD
+#   --only WORD       only the rows whose tool or purpose contains WORD. The rows about transactions depend on each
+#                     other: "--only transactions" runs all of them
 #   --inventory FILE  for the own cluster
 #
 # A row fails if a tool that should work does not. It also fails if a tool works that should not: then the expectation
@@ -78,13 +79,15 @@ reason() {
 # row EXPECTED PATTERN PURPOSE TOOL ARGUMENTS...
 # EXPECTED is "works" (exit status 0 and PATTERN in the output, or no error there if PATTERN is empty), "not yet"
 # (PATTERN, the error that a user sees, is in the output), or "endless" (works, and runs until it is stopped). The
-# variable "input" has the tool's input.
+# variable "input" has the tool's input, and "absent" a pattern that must not be in the output.
 input=
+absent=
 row() {
   local expected=$1 pattern=$2 purpose=$3 tool=$4 status=0 found=no result detail limit
   shift 4
-  local text=$input
+  local text=$input unwanted=$absent
   input=
+  absent=
   [[ -z $only || "$tool $purpose" == *"$only"* ]] || return 0
   limit=$LIMIT_S
   [[ $expected != endless ]] || limit=30
@@ -94,6 +97,7 @@ row() {
   else
     grep -q -i -E 'exception|error' "$work/output" || found=yes
   fi
+  [[ -z $unwanted ]] || ! grep -q -E -- "$unwanted" "$work/output" || found=no
   detail=
   if [[ $status -eq 0 && $found == yes && $expected == works ]]; then
     result=works
@@ -173,9 +177,54 @@ row works 'Successfully completed leader election|Valid replica already elected'
 row works "LeaderId:.*[0-9]" "state of the quorum" metadata-quorum "${server[@]}" describe --status
 row works "Observer" "progress of controllers and brokers" metadata-quorum "${server[@]}" describe --replication --human-readable
 row works '' "finalized features" features "${server[@]}" describe
-row "not yet" 'LIST_TRANSACTIONS' "list transactions" transactions "${server[@]}" list
-row works 'LatestCoordinatorEpoch' "producers of a partition" transactions "${server[@]}" describe-producers --topic "$topic" --partition 0
-row works '' "find hanging transactions" transactions "${server[@]}" find-hanging --broker-id 1
+
+# The rows about transactions have a topic with one partition, so that they can name offsets.
+ledger=$topic-ledger
+place=(--topic "$ledger" --partition 0)
+
+is_open() {
+  "$ROOT/scripts/kafka.sh" transactions "${server[@]}" describe-producers "${place[@]}" | grep -q -E "\s$1\s*\$"
+}
+
+# Kills a producer with the transactional id $1 in a transaction that begins at offset $2.
+leave_open() {
+  "$ROOT/scripts/kafka.sh" producer-perf-test "${server[@]}" --topic "$ledger" --num-records 1000 --record-size 10 \
+    --throughput 1 --transactional-id "$1" --transaction-duration-ms 900000 \
+    --command-property transaction.timeout.ms=900000 >"$work/producer" 2>&1 &
+  local producer=$! status=0
+  wait_for "$LIMIT_S" is_open "$2" || status=$?
+  kill -KILL "$producer"
+  wait "$producer" 2>/dev/null || true
+  [[ $status -eq 0 ]] || die "no transaction began at offset $2 of $ledger: $(tail -n 5 "$work/producer")"
+}
+
+if [[ -z $only || transactions == *"$only"* ]]; then
+  only_before=$only only=
+  row works "Created topic $ledger" "create a topic for transactions" topics "${server[@]}" --create --topic "$ledger" --partitions 1 --replication-factor 3
+  row works '10 records sent' "write 10 records in a transaction" producer-perf-test "${server[@]}" --topic "$ledger" --num-records 10 --record-size 10 --throughput -1 --transactional-id "$ledger-done" --transaction-duration-ms 900000
+  leave_open "$ledger-open" 11
+  row works "$ledger-done\s.*CompleteCommit" "list transactions" transactions "${server[@]}" list
+  absent=$ledger-done
+  row works "$ledger-open\s.*Ongoing" "list transactions by a pattern" transactions "${server[@]}" list --transactional-id-pattern "$ledger-o.*"
+  row works "$ledger-open\s.*Ongoing\s+900000\s.*$ledger-0" "describe an open transaction" transactions "${server[@]}" describe --transactional-id "$ledger-open"
+  row works '\s11\s*$' "first offset of an open transaction" transactions "${server[@]}" describe-producers "${place[@]}"
+  row works 'Processed a total of 10 messages' "read up to an open transaction with read_committed" console-consumer "${server[@]}" "${place[@]}" --offset earliest --isolation-level read_committed --timeout-ms 5000
+  absent=$ledger
+  row works 'StartOffset' "find hanging transactions: an open one is not among them" transactions "${server[@]}" find-hanging --topic "$ledger" --max-transaction-timeout 0
+  row works '' "abort a transaction in one partition" transactions "${server[@]}" abort "${place[@]}" --start-offset 11
+  absent='\s11\s*$'
+  row works 'None\s*$' "see that the partition has no open transaction" transactions "${server[@]}" describe-producers "${place[@]}"
+  row works '' "end a transaction at its coordinator" transactions "${server[@]}" forceTerminateTransaction --transactionalId "$ledger-open"
+  row works "$ledger-open\s.*Empty" "see that the coordinator has no open transaction" transactions "${server[@]}" describe --transactional-id "$ledger-open"
+  row works "\"transactionalId\":\"$ledger-done\".*\"transactionStatus\":\"CompleteCommit\"" "read __transaction_state with Kafka's formatter" console-consumer "${server[@]}" --topic __transaction_state --from-beginning --timeout-ms 15000 --formatter org.apache.kafka.tools.consumer.TransactionLogMessageFormatter
+  if [[ $own == yes ]]; then
+    segments() { find "$work/cluster" -path "*/$1-[0-9]*/*.log" -size +0 | paste -s -d ,; }
+    row works "\"transactionalId\":\"$ledger-done\".*\"transactionStatus\":\"CompleteCommit\"" "decode the segments of __transaction_state" dump-log --transaction-log-decoder --files "$(segments __transaction_state)"
+    row works 'offset: 10 .*endTxnMarker: COMMIT' "show the markers of transactions in a segment" dump-log --deep-iteration --files "$(segments "$ledger")"
+  fi
+  row works '' "delete the topic for transactions" topics "${server[@]}" --delete --topic "$ledger"
+  only=$only_before
+fi
 row "not yet" 'No Authorizer' "list ACLs" acls "${server[@]}" --list
 # This tool wants to create a topic of that name.
 [[ -n $only && compatibility != *"$only"* ]] \
