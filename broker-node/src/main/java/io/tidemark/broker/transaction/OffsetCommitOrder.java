@@ -32,7 +32,8 @@ public final class OffsetCommitOrder {
             newestInDoubt = newestSeen;
         }
         newestSeen = Math.max(newestSeen, connection);
-        ConnectionOrder order = orders.getOrDefault(producer, ConnectionOrder.UNUSED).after(connection, newestInDoubt);
+        ConnectionOrder order =
+                orders.getOrDefault(producer, ConnectionOrder.UNUSED).after(connection, newestInDoubt);
         orders.put(producer, order);
         return order.current() != connection;
     }

@@ -62,10 +62,12 @@ final class Crowd implements AutoCloseable {
 
     /** Waits until every producer has committed this many more transactions. */
     void await(int more) {
-        long[] before = members.stream().mapToLong(member -> member.commits.get()).toArray();
+        long[] before =
+                members.stream().mapToLong(member -> member.commits.get()).toArray();
         Waiting.until(more + " commits of each producer", LIMIT_S, () -> {
             threads.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
-            return IntStream.range(0, before.length).allMatch(i -> members.get(i).commits.get() >= before[i] + more);
+            return IntStream.range(0, before.length)
+                    .allMatch(i -> members.get(i).commits.get() >= before[i] + more);
         });
     }
 

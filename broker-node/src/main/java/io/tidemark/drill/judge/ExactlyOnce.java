@@ -108,7 +108,8 @@ public record ExactlyOnce(String processor, List<String> topics, List<Input> inp
     }
 
     private static String name(Attempt attempt) {
-        return "transaction " + attempt.serial() + " (" + attempt.outcome().name().toLowerCase(Locale.ROOT) + ")";
+        return "transaction " + attempt.serial() + " ("
+                + attempt.outcome().name().toLowerCase(Locale.ROOT) + ")";
     }
 
     private static String name(Result result, Attempt attempt) {

@@ -228,7 +228,9 @@ public final class DrillReader {
                 cluster.prefix() + name(required(node, fields, "name")),
                 topic(required(node, fields, "from"), cluster),
                 to,
-                fields.containsKey("abort-every") ? (int) fields.get("abort-every").number(2, 1_000_000) : 0);
+                fields.containsKey("abort-every")
+                        ? (int) fields.get("abort-every").number(2, 1_000_000)
+                        : 0);
     }
 
     /** Returns the topic that the file names at this node. */
@@ -290,7 +292,8 @@ public final class DrillReader {
             node.fields().forEach((key, value) -> {
                 if (key.matches(".*-[0-9]+")) {
                     byPartition.put(partition(value, key, cluster), boundsOfPartition(value));
-                } else if (measure(key, value).isOfTransactions() && workload.processors().isEmpty()) {
+                } else if (measure(key, value).isOfTransactions()
+                        && workload.processors().isEmpty()) {
                     throw value.wrong(key + " is measured only with a processor in the workload");
                 } else {
                     ofAll.put(measure(key, value), bound(value));

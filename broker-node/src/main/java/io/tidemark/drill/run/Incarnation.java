@@ -66,7 +66,9 @@ final class Incarnation {
         this.bootstrap = bootstrap;
         this.plan = plan;
         this.log = log;
-        plan.to().forEach(topic -> partitionCounts.put(topic.name(), topic.assignment().size()));
+        plan.to()
+                .forEach(topic ->
+                        partitionCounts.put(topic.name(), topic.assignment().size()));
     }
 
     void start() {
@@ -192,7 +194,8 @@ final class Incarnation {
         for (ConsumerRecord<String, String> record : records) {
             inputs.add(new Input(new TopicPartition(record.topic(), record.partition()), record.offset()));
         }
-        Attempt attempt = log.begin(inputs, plan.to().stream().map(TopicPlan::name).toList());
+        Attempt attempt =
+                log.begin(inputs, plan.to().stream().map(TopicPlan::name).toList());
         producer.beginTransaction();
         for (Result result : attempt.results()) {
             int partition = (int) (result.input().offset() % partitionCounts.get(result.topic()));
@@ -208,7 +211,8 @@ final class Incarnation {
         Set<TopicPartition> partitions = consumer.assignment();
         Map<TopicPartition, OffsetAndMetadata> offsets = consumer.committed(partitions);
         for (TopicPartition partition : partitions) {
-            long offset = offsets.get(partition) == null ? 0 : offsets.get(partition).offset();
+            long offset =
+                    offsets.get(partition) == null ? 0 : offsets.get(partition).offset();
             consumer.seek(partition, offset);
             committedOffsets.put(partition, offset);
         }

@@ -43,7 +43,8 @@ final class Processor {
         this.bootstrap = bootstrap;
         this.plan = plan;
         this.log = new AttemptLog(firstNumber);
-        this.outputs = plan.to().stream().flatMap(topic -> partitions(topic).stream()).toList();
+        this.outputs =
+                plan.to().stream().flatMap(topic -> partitions(topic).stream()).toList();
         this.reader = WatchedConsumer.ofCommitted(bootstrap, plan.name() + "-results", outputs);
     }
 
@@ -87,7 +88,10 @@ final class Processor {
         if (current().mode() != Mode.HOLDING) {
             current().set(Mode.HOLD);
         }
-        Waiting.until("an open transaction of " + plan.name(), LIMIT_S, () -> current().mode() == Mode.HOLDING);
+        Waiting.until(
+                "an open transaction of " + plan.name(),
+                LIMIT_S,
+                () -> current().mode() == Mode.HOLDING);
     }
 
     void commit() {
@@ -107,7 +111,10 @@ final class Processor {
             throw new DrillException(plan.name() + " holds no transaction: hold-transaction must come first");
         }
         current().set(order);
-        Waiting.until("the end of the transaction of " + plan.name(), LIMIT_S, () -> current().mode() == Mode.IDLE);
+        Waiting.until(
+                "the end of the transaction of " + plan.name(),
+                LIMIT_S,
+                () -> current().mode() == Mode.IDLE);
     }
 
     void release() {

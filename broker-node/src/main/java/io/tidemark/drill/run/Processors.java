@@ -94,7 +94,8 @@ final class Processors {
             open.add(id + " is in the state " + transaction.state() + " at its coordinator");
         }
         List<TopicPartition> partitions = new ArrayList<>(byName.get(id).outputs());
-        partitions.addAll(admins.insistOnLook(List.of(Topic.GROUP_METADATA_TOPIC_NAME)).keySet());
+        partitions.addAll(
+                admins.insistOnLook(List.of(Topic.GROUP_METADATA_TOPIC_NAME)).keySet());
         for (TopicPartition partition : partitions) {
             for (ProducerState producer : admins.producers(partition)) {
                 // Other processors, and the applications of a running cluster, have transactions of their own.

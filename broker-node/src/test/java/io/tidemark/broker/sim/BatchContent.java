@@ -55,7 +55,8 @@ sealed interface BatchContent {
         }
 
         private static State of(Record record) {
-            String id = new TransactionLogKey(new ByteBufferAccessor(record.key().position(2)), (short) 0)
+            String id = new TransactionLogKey(
+                            new ByteBufferAccessor(record.key().position(2)), (short) 0)
                     .transactionalId();
             if (!record.hasValue()) {
                 return new State(record.offset(), id, null, Identity.NONE, false, false, Set.of());
@@ -65,7 +66,8 @@ sealed interface BatchContent {
             Set<PartitionId> partitions = new TreeSet<>();
             if (value.transactionPartitions() != null) {
                 for (TransactionLogValue.PartitionsSchema topic : value.transactionPartitions()) {
-                    ByteBuffer tag = ByteBuffer.wrap(topic.unknownTaggedFields().get(0).data());
+                    ByteBuffer tag =
+                            ByteBuffer.wrap(topic.unknownTaggedFields().get(0).data());
                     TopicId topicId = new TopicId(tag.getLong(), tag.getLong());
                     topic.partitionIds().forEach(number -> partitions.add(new PartitionId(topicId, number)));
                 }
@@ -89,7 +91,8 @@ sealed interface BatchContent {
             records.removeIf(record -> record.id().isEmpty());
             return new States(records);
         } else if (batch.isControlBatch()) {
-            EndTransactionMarker marker = EndTransactionMarker.deserialize(batch.iterator().next());
+            EndTransactionMarker marker =
+                    EndTransactionMarker.deserialize(batch.iterator().next());
             return new End(marker.controlType() == ControlRecordType.COMMIT, marker.coordinatorEpoch());
         }
         return batch.isTransactional() ? Data.of(batch.iterator().next()) : new Plain();

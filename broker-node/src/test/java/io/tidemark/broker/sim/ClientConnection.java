@@ -96,7 +96,9 @@ final class ClientConnection {
         if (fate == Network.Fate.LOST) {
             lastArrival = Long.MAX_VALUE;
         } else if (lastArrival < Long.MAX_VALUE) {
-            long delay = fate == Network.Fate.LATE ? sim.network().lateness() : sim.network().delay(node, broker);
+            long delay = fate == Network.Fate.LATE
+                    ? sim.network().lateness()
+                    : sim.network().delay(node, broker);
             lastArrival = Math.max(lastArrival, sim.queue().now() + delay);
             sim.queue().at(lastArrival, () -> arrive(waiting, answered));
         }

@@ -69,7 +69,11 @@ final class CommittedReader {
 
     private List<TransactionScan> replicas() {
         return sim.transactions().targets().stream()
-                .filter(target -> sim.controllers().newest().partition(target.id()).replicas().contains(broker))
+                .filter(target -> sim.controllers()
+                        .newest()
+                        .partition(target.id())
+                        .replicas()
+                        .contains(broker))
                 .map(target -> sim.transactions().checks().scan(target.id()))
                 .filter(Objects::nonNull)
                 .toList();
@@ -120,7 +124,8 @@ final class CommittedReader {
         if (response == null) {
             session.failed();
         } else if (session.answered(response) && !response.data().responses().isEmpty()) {
-            FetchResponseData.PartitionData row = response.data().responses().get(0).partitions().get(0);
+            FetchResponseData.PartitionData row =
+                    response.data().responses().get(0).partitions().get(0);
             if (row.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
                 offset = Math.max(offset, row.logStartOffset());
             } else if (row.errorCode() == Errors.NONE.code()) {

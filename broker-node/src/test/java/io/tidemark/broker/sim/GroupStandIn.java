@@ -100,7 +100,8 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
             respond.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
             return;
         }
-        TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition row = data.topics().get(0).partitions().get(0);
+        TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition row =
+                data.topics().get(0).partitions().get(0);
         BatchContent.Data value = new BatchContent.Data((int) row.committedOffset(), row.partitionIndex());
         MemoryRecords records = MemoryRecords.withTransactionalRecords(
                 Compression.NONE,
@@ -124,9 +125,8 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
     @Override
     public void end(int partition, Marker sent, Consumer<ErrorCode> then) {
         // Kafka's coordinator does not pass the offset of the decision on.
-        Marker marker =
-                new Marker(
-                        sent.producer(), sent.commit(), sent.coordinatorEpoch(), sent.newClient(), Marker.NO_DECISION);
+        Marker marker = new Marker(
+                sent.producer(), sent.commit(), sent.coordinatorEpoch(), sent.newClient(), Marker.NO_DECISION);
         ControlRecordType type = marker.commit() ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
         write(
                 MemoryRecords.withEndTransactionMarker(
@@ -155,7 +155,8 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
             if (!file.endsWith(".log")) {
                 continue;
             }
-            for (RecordBatch batch : MemoryRecords.readableRecords(machine.file(directory.resolve(file))).batches()) {
+            for (RecordBatch batch : MemoryRecords.readableRecords(machine.file(directory.resolve(file)))
+                    .batches()) {
                 for (Record record : batch) {
                     if (batch.isControlBatch()) {
                         Map<String, Integer> ended = pending.remove(batch.producerId());
@@ -166,7 +167,9 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
                         (batch.isTransactional()
                                         ? pending.computeIfAbsent(batch.producerId(), id -> new HashMap<>())
                                         : committed)
-                                .put(Utils.utf8(record.key()), BatchContent.Data.of(record).transaction());
+                                .put(
+                                        Utils.utf8(record.key()),
+                                        BatchContent.Data.of(record).transaction());
                     }
                 }
             }
@@ -191,7 +194,9 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
         }
 
         private void onLoop(Consumer<PartitionHost> task, Runnable missing) {
-            partitions.loopOf(id).post(() -> Optional.ofNullable(process.host(id)).ifPresentOrElse(task, missing));
+            partitions
+                    .loopOf(id)
+                    .post(() -> Optional.ofNullable(process.host(id)).ifPresentOrElse(task, missing));
         }
 
         private void add(Write write) {

@@ -28,9 +28,9 @@ final class LogContent {
     private long end;
 
     LogContent(Simulation sim, Machine machine, PartitionHost host) {
-        this.compaction =
-                sim.compacts(host.name().topic()) ? sim.checks().history(host.id()).compaction : null;
-        this.transactions = sim.transactions() == null ? null : sim.transactions().checks().scan(host);
+        this.compaction = sim.compacts(host.name().topic()) ? sim.checks().history(host.id()).compaction : null;
+        this.transactions =
+                sim.transactions() == null ? null : sim.transactions().checks().scan(host);
         this.machine = machine;
         this.name = host.name();
         this.end = host.replica().logStart();

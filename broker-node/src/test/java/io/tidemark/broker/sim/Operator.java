@@ -86,16 +86,15 @@ final class Operator {
         if (sim.transactions() != null) {
             topics.addAll(sim.transactions().topics());
         }
-        quorum.submit(new QuorumCommand.CreateTopics(topics, false, "operator"))
-                .whenComplete((answer, failure) -> {
+        quorum.submit(new QuorumCommand.CreateTopics(topics, false, "operator")).whenComplete((answer, failure) -> {
+            if (sim.topic() == null) {
+                sim.queue().after(300_000, () -> {
                     if (sim.topic() == null) {
-                        sim.queue().after(300_000, () -> {
-                            if (sim.topic() == null) {
-                                createTopic();
-                            }
-                        });
+                        createTopic();
                     }
                 });
+            }
+        });
     }
 
     void begin() {

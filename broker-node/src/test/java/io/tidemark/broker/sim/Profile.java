@@ -118,7 +118,16 @@ record Profile(
     /** Returns this profile with two partitions and one slow producer each, which leaves the time to transactions. */
     Profile smaller() {
         return new Profile(
-                brokers, 2, minIsr, lagTimeMaxMs, log, slowestSyncMicros, 1, 4 * thinkMicros, faultMicros, loops,
+                brokers,
+                2,
+                minIsr,
+                lagTimeMaxMs,
+                log,
+                slowestSyncMicros,
+                1,
+                4 * thinkMicros,
+                faultMicros,
+                loops,
                 faults);
     }
 

@@ -45,7 +45,9 @@ final class SimCoordinators {
 
     Map<ApiKeys, ApiHandler> handlers() {
         Map<ApiKeys, ApiHandler> handlers = new EnumMap<>(TransactionApis.handlers(
-                context, transactions, group -> GroupStandIn.partition(context.image().get())));
+                context,
+                transactions,
+                group -> GroupStandIn.partition(context.image().get())));
         handlers.put(ApiKeys.TXN_OFFSET_COMMIT, groups);
         return handlers;
     }

@@ -86,9 +86,7 @@ final class Situations {
 
     private void cue(Moment moment, int broker, String id, ClientTransaction transaction) {
         for (Awaited one : List.copyOf(awaited)) {
-            if (one.moment() == moment
-                    && sim.faultsGoOn()
-                    && one.handled().test(new Cue(broker, id, transaction))) {
+            if (one.moment() == moment && sim.faultsGoOn() && one.handled().test(new Cue(broker, id, transaction))) {
                 awaited.remove(one);
                 return;
             }
@@ -108,7 +106,8 @@ final class Situations {
         boolean nextIsOpen = id.is(TransactionState.ONGOING) && own != null && id.run != own;
         boolean imposed = own != null && own.imposed;
         if (request instanceof EndTxnRequest end) {
-            boolean atCoordinator = sim.transactions().coordinatorOf(transaction.id).leader() == broker;
+            boolean atCoordinator =
+                    sim.transactions().coordinatorOf(transaction.id).leader() == broker;
             reachedIf(
                     atCoordinator && nextIsOpen && !imposed && transaction.newClient,
                     Situation.TX2_LATE_END_OF_NEW_CLIENT);
@@ -139,8 +138,7 @@ final class Situations {
         PartitionState coordinator = sim.transactions().coordinatorOf(init.transactionalId());
         if (coordinator.leader() == broker) {
             reachedIf(
-                    id.is(TransactionState.ONGOING) && coordinator.underMinIsr(),
-                    Situation.TX11_FENCING_BELOW_MIN_ISR);
+                    id.is(TransactionState.ONGOING) && coordinator.underMinIsr(), Situation.TX11_FENCING_BELOW_MIN_ISR);
             Identity next = new Identity(init.producerId(), (short) (init.producerEpoch() + 1));
             reachedIf(
                     id.is(TransactionState.EMPTY)
@@ -152,12 +150,16 @@ final class Situations {
 
     /** Called before a broker handles the markers of another one. */
     void markersArrive(int broker, WriteTxnMarkersRequest request) {
-        for (WriteTxnMarkersRequestData.WritableTxnMarker marker : request.data().markers()) {
+        for (WriteTxnMarkersRequestData.WritableTxnMarker marker :
+                request.data().markers()) {
             BrokerTags.Delivery delivery = BrokerTags.Delivery.of(marker);
-            PartitionId partition =
-                    new PartitionId(delivery.topicId(), marker.topics().get(0).partitionIndexes().get(0));
+            PartitionId partition = new PartitionId(
+                    delivery.topicId(),
+                    marker.topics().get(0).partitionIndexes().get(0));
             TransactionScan scan = checks.scan(partition);
-            if (scan == null || !scan.intact() || !checks.decisionsIntact()
+            if (scan == null
+                    || !scan.intact()
+                    || !checks.decisionsIntact()
                     || scan.history.state().leader() != broker) {
                 continue;
             }
@@ -179,8 +181,7 @@ final class Situations {
 
     void refused(Errors error) {
         reachedIf(
-                error == Errors.CONCURRENT_TRANSACTIONS || error == Errors.NOT_ENOUGH_REPLICAS,
-                Situation.TOLD_TO_WAIT);
+                error == Errors.CONCURRENT_TRANSACTIONS || error == Errors.NOT_ENOUGH_REPLICAS, Situation.TOLD_TO_WAIT);
     }
 
     // ---- logs ----
@@ -224,7 +225,9 @@ final class Situations {
         } else if (record.ending()) {
             BatchContent.State first = unexposedDecisions.remove(record.id());
             if (run != null) {
-                decided(run, record,
+                decided(
+                        run,
+                        record,
                         first != null && first != record && first.state() == TransactionState.PREPARE_COMMIT);
                 cue(Moment.DECISION_REPLICATED, coordinator, record.id(), run.owner);
             }
@@ -241,8 +244,9 @@ final class Situations {
                                 .map(sim.controllers().newest()::partition)
                                 .anyMatch(state -> state != null && !state.hasLeader()),
                 Situation.TX1_COMMIT_WITHOUT_LEADER);
-        reachedIf(commitWasLost, run.commit ? Situation.TX8_LOST_DECISION_IS_REPEATED
-                : Situation.TX8_LOST_DECISION_TIMES_OUT);
+        reachedIf(
+                commitWasLost,
+                run.commit ? Situation.TX8_LOST_DECISION_IS_REPEATED : Situation.TX8_LOST_DECISION_TIMES_OUT);
         reachedIf(record.nextId(), Situation.TX12_LAST_EPOCH_ENDS_BY_REQUEST);
         reachedIf(run.imposed && record.producer().epoch() == Short.MAX_VALUE, Situation.TX12_LAST_EPOCH_IS_ABORTED);
         reachedIf(run.commit && run.begunIn < run.decidedIn, Situation.TX21_TRANSACTION_OUTLIVES_COORDINATOR);
@@ -250,7 +254,9 @@ final class Situations {
 
     private void completed(StateHistory.Run run, int epoch) {
         if (epoch > run.decidedIn && !run.markedIn.isEmpty()) {
-            long own = run.markedIn.stream().filter(marked -> marked == run.decidedIn).count();
+            long own = run.markedIn.stream()
+                    .filter(marked -> marked == run.decidedIn)
+                    .count();
             reachedIf(own == 0, Situation.TX7_SUCCESSOR_SENDS_ALL_MARKERS);
             reachedIf(own > 0 && own < run.markedIn.size(), Situation.TX7_SUCCESSOR_SENDS_SOME_MARKERS);
             reachedIf(own == run.markedIn.size(), Situation.TX7_SUCCESSOR_ONLY_COMPLETES);
@@ -260,7 +266,8 @@ final class Situations {
         }
         if (run.owner != null) {
             run.owner.spans.forEach((partition, span) -> reachedIf(
-                    span.marker == TransactionScan.OPEN && sim.checks().history(partition).deleted(),
+                    span.marker == TransactionScan.OPEN
+                            && sim.checks().history(partition).deleted(),
                     Situation.TX10_TOPIC_IS_DELETED_BEFORE_ITS_MARKER));
         }
     }
@@ -277,7 +284,8 @@ final class Situations {
         if (scan.name.topic().equals(GroupStandIn.TOPIC)) {
             reachedIf(
                     marker.epoch() > span.batches.get(0).epoch(),
-                    span.committed ? Situation.TX18_OFFSETS_COMMIT_AT_SUCCESSOR
+                    span.committed
+                            ? Situation.TX18_OFFSETS_COMMIT_AT_SUCCESSOR
                             : Situation.TX18_OFFSETS_ABORT_AT_SUCCESSOR);
             reachedIf(run.imposed, Situation.TX19_PENDING_OFFSETS_ARE_ABORTED);
         }

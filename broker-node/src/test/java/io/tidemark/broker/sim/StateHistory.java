@@ -143,7 +143,9 @@ final class StateHistory {
     private Run begin(BatchContent.State record, int coordinatorEpoch) {
         Run run = new Run(record.producer(), record.offset(), coordinatorEpoch);
         latest.put(record.producer(), run);
-        byProducerId.computeIfAbsent(record.producer().id(), id -> new ArrayList<>()).add(run);
+        byProducerId
+                .computeIfAbsent(record.producer().id(), id -> new ArrayList<>())
+                .add(run);
         if (record.newClient()) {
             join(ofNewClients.get(record.producer()), run);
         }

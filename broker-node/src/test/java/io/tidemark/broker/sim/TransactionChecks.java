@@ -122,8 +122,8 @@ final class TransactionChecks {
 
     void written(TransactionScan scan, int broker, PartitionHistory.Batch batch, BatchContent content) {
         if (!(content instanceof BatchContent.Plain)) {
-            sim.trace(
-                    ).note("written", broker, scan.name.toString(), batch.base(), batch.producer(), new Text(content));
+            sim.trace()
+                    .note("written", broker, scan.name.toString(), batch.base(), batch.producer(), new Text(content));
             situations.written(scan, broker, batch, content);
         }
     }
@@ -231,7 +231,10 @@ final class TransactionChecks {
         long least = 0;
         if (scan.intact()) {
             long compactedTo = host.log().cleaned().completeFrom();
-            most = Math.min(most, scan.firstUnstable(now.logStart(), compactedTo, host.replica().logEnd()));
+            most = Math.min(
+                    most,
+                    scan.firstUnstable(
+                            now.logStart(), compactedTo, host.replica().logEnd()));
             boolean knowsAll = !host.paused() && scan.highestStart() == 0;
             least = knowsAll ? Math.min(most, scan.firstUnstable(0, 0, now.highWatermark())) : 0;
         }

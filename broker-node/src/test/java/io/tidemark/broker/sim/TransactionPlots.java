@@ -57,12 +57,13 @@ final class TransactionPlots {
             case LATE_MARKER -> sim.network().doom(ApiKeys.WRITE_TXN_MARKERS, Network.Fate.LATE);
             case MARKER_ANSWER_LOST -> sim.network().doom(ApiKeys.WRITE_TXN_MARKERS, Network.Fate.ANSWER_LOST);
             case COORDINATOR_DIES_DECIDED -> coordinatorDiesDecided();
-            case COORDINATOR_DIES_UNDECIDED -> at(plot, Moment.END_ARRIVES, cue -> true, cue -> {
-                diesAlone(cue.broker());
-                work.application(cue.id()).freeze(chance.oneIn(2) ? 9 * SECOND : 0);
-            });
+            case COORDINATOR_DIES_UNDECIDED ->
+                at(plot, Moment.END_ARRIVES, cue -> true, cue -> {
+                    diesAlone(cue.broker());
+                    work.application(cue.id()).freeze(chance.oneIn(2) ? 9 * SECOND : 0);
+                });
             case LEADER_DIES_WITH_MARKER ->
-                    at(plot, Moment.MARKER_ARRIVES, cue -> true, cue -> diesAlone(cue.broker()));
+                at(plot, Moment.MARKER_ARRIVES, cue -> true, cue -> diesAlone(cue.broker()));
             case TOPIC_DELETED -> topicDeleted();
             case FENCING_BELOW_MIN_ISR -> fencingBelowMinIsr(any);
             case LAST_EPOCHS -> lastEpochs();
@@ -72,8 +73,9 @@ final class TransactionPlots {
                 at(plot, Moment.EPOCH_REPLICATED, cue -> true, this::loseCoordinator);
             }
             case STALLED_PRODUCER -> any.plan(Course.STALL);
-            case BACK_TO_BACK -> work.applications()
-                    .forEach(application -> application.plan(chance.oneIn(3) ? Course.WIDE : Course.HURRY));
+            case BACK_TO_BACK ->
+                work.applications()
+                        .forEach(application -> application.plan(chance.oneIn(3) ? Course.WIDE : Course.HURRY));
             case ABORTS -> work.applications().forEach(application -> application.plan(Course.ABORT));
             case LOST_INDEX -> lostIndex(chance.between(1, sim.profile().brokers()));
             case GROUP_COORDINATOR_STOPS -> groupCoordinatorStops();
@@ -100,10 +102,14 @@ final class TransactionPlots {
         }
         // An old client aborts while its batch waits for the coordinator's yes, which the marker then overtakes.
         work.applications().forEach(application -> application.plan(Course.IMPATIENT));
-        at(Plot.LATE_REGISTRATION, Moment.PARTITIONS_REPLICATED, cue -> !work.application(cue.id()).isNew(), cue -> {
-            sim.network().doom(ApiKeys.ADD_PARTITIONS_TO_TXN, Network.Fate.ANSWER_LATE);
-            sim.network().doom(ApiKeys.PRODUCE, Network.Fate.ANSWER_LOST);
-        });
+        at(
+                Plot.LATE_REGISTRATION,
+                Moment.PARTITIONS_REPLICATED,
+                cue -> !work.application(cue.id()).isNew(),
+                cue -> {
+                    sim.network().doom(ApiKeys.ADD_PARTITIONS_TO_TXN, Network.Fate.ANSWER_LATE);
+                    sim.network().doom(ApiKeys.PRODUCE, Network.Fate.ANSWER_LOST);
+                });
     }
 
     private void coordinatorDiesDecided() {
@@ -114,8 +120,12 @@ final class TransactionPlots {
             then(Moment.DECISION_REPLICATED, cue, decided -> {
                 in(chance.delay(0, 5_000), () -> crash(decided.broker()));
                 if (chance.oneIn(2)) {
-                    in(SECOND / 10, () -> then(
-                            Moment.MARKER_WRITTEN, cue, marked -> crash(work.coordinatorOf(cue.id()).leader())));
+                    in(
+                            SECOND / 10,
+                            () -> then(
+                                    Moment.MARKER_WRITTEN,
+                                    cue,
+                                    marked -> crash(work.coordinatorOf(cue.id()).leader())));
                 }
             });
         });
@@ -123,10 +133,12 @@ final class TransactionPlots {
 
     /** The broker writes for a moment what no other broker receives, and dies. */
     private void diesAlone(int broker) {
-        IntStream.rangeClosed(1, sim.profile().brokers()).forEach(other -> sim.network().cut(broker, other));
+        IntStream.rangeClosed(1, sim.profile().brokers())
+                .forEach(other -> sim.network().cut(broker, other));
         in(chance.delay(5_000, 50_000), () -> {
             crash(broker);
-            IntStream.rangeClosed(1, sim.profile().brokers()).forEach(other -> sim.network().mend(broker, other));
+            IntStream.rangeClosed(1, sim.profile().brokers())
+                    .forEach(other -> sim.network().mend(broker, other));
         });
     }
 
@@ -137,7 +149,8 @@ final class TransactionPlots {
             return;
         }
         Predicate<Cue> writesThere = cue -> cue.transaction().spans.keySet().stream()
-                .anyMatch(partition -> work.checks().scan(partition).name.topic().equals(TopicChanges.NAME));
+                .anyMatch(
+                        partition -> work.checks().scan(partition).name.topic().equals(TopicChanges.NAME));
         at(Plot.TOPIC_DELETED, Moment.END_ARRIVES, writesThere, cue -> {
             sim.network().doom(ApiKeys.WRITE_TXN_MARKERS, chance.oneIn(2) ? Network.Fate.LOST : Network.Fate.LATE);
             in(chance.delay(0, 20_000), sim.operator()::changeTopic);
@@ -205,11 +218,14 @@ final class TransactionPlots {
             if (chance.oneIn(2)) {
                 work.leaveSingleAlone();
             }
-            then(Moment.COMPLETE_REPLICATED, cue, complete -> in(chance.delay(SECOND / 2, SECOND), () -> {
-                if (machine.hasCopy()) {
-                    sim.operator().copyOrRestore(machine);
-                }
-            }));
+            then(
+                    Moment.COMPLETE_REPLICATED,
+                    cue,
+                    complete -> in(chance.delay(SECOND / 2, SECOND), () -> {
+                        if (machine.hasCopy()) {
+                            sim.operator().copyOrRestore(machine);
+                        }
+                    }));
         });
     }
 

@@ -97,8 +97,10 @@ record TransactionRequests(String id, boolean newClient) {
 
     /** Copies the batch, because the broker writes offsets and epochs into it. */
     AbstractRequest produce(Target target, byte[] batch) {
-        ProduceRequestData data =
-                new ProduceRequestData().setTransactionalId(id).setAcks((short) -1).setTimeoutMs(PRODUCE_TIMEOUT_MS);
+        ProduceRequestData data = new ProduceRequestData()
+                .setTransactionalId(id)
+                .setAcks((short) -1)
+                .setTimeoutMs(PRODUCE_TIMEOUT_MS);
         TopicId topicId = target.id().topicId();
         ProduceRequestData.TopicProduceData topic = newClient
                 ? new ProduceRequestData.TopicProduceData().setTopicId(new Uuid(topicId.high(), topicId.low()))

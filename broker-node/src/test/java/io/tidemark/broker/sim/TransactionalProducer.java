@@ -60,8 +60,11 @@ final class TransactionalProducer {
         this.checks = sim.transactions().checks();
         this.requests = new TransactionRequests(application.id, newClient);
         this.chance = chance;
-        this.coordinator =
-                new Route(sim, application.node, sim.transactions().coordinatorOf(application.id).id(), chance);
+        this.coordinator = new Route(
+                sim,
+                application.node,
+                sim.transactions().coordinatorOf(application.id).id(),
+                chance);
         this.timeoutMs = chance.oneIn(2) ? chance.between(500, 2_000) : chance.between(4_000, 6_000);
         this.startedAt = sim.queue().now();
     }
@@ -112,7 +115,10 @@ final class TransactionalProducer {
         List<Target> all = sim.transactions().openTargets();
         List<Target> targets = course == Course.WIDE
                 ? all
-                : Stream.generate(() -> chance.of(all)).limit(chance.between(1, 3)).distinct().toList();
+                : Stream.generate(() -> chance.of(all))
+                        .limit(chance.between(1, 3))
+                        .distinct()
+                        .toList();
         List<Target> toAdd = targets.stream()
                 .filter(target -> !requests.newClient() && !added.contains(target))
                 // The first addition waits for the markers of the transaction before, which would take the batch in.
@@ -140,7 +146,8 @@ final class TransactionalProducer {
             then.run();
             return;
         }
-        List<Target> topics = targets.stream().filter(target -> !target.holdsOffsets()).toList();
+        List<Target> topics =
+                targets.stream().filter(target -> !target.holdsOffsets()).toList();
         ask(topics.isEmpty() ? requests.addOffsets(identity) : requests.addPartitions(identity, topics), response -> {
             checks.added(transaction);
             added.addAll(topics.isEmpty() ? targets : topics);
@@ -172,7 +179,9 @@ final class TransactionalProducer {
 
     private void checkCause(Target target, Errors error) {
         boolean unadded = !requests.newClient() && !added.contains(target);
-        if (error == Errors.NONE || error == Errors.REQUEST_TIMED_OUT || sim.transactions().mayBeReplaced(target)) {
+        if (error == Errors.NONE
+                || error == Errors.REQUEST_TIMED_OUT
+                || sim.transactions().mayBeReplaced(target)) {
             return;
         } else if (error == Errors.TRANSACTION_ABORTABLE && unadded) {
             sim.transactions().situations().reached(Situation.TX4_BATCH_WITHOUT_ADDITION);
@@ -221,8 +230,8 @@ final class TransactionalProducer {
         Runnable arrives = () -> sim.transactions().situations().arrives(broker, request, current);
         coordinator.connection().send(request, arrives, response -> {
             Errors error = TransactionRequests.errorOf(response);
-            sim.trace().note(request.apiKey().name, application.id, identity.id(), identity.epoch(), broker,
-                    error.name());
+            sim.trace()
+                    .note(request.apiKey().name, application.id, identity.id(), identity.epoch(), broker, error.name());
             application.contested |= response == null && identity.equals(Identity.NONE);
             if (error == Errors.NONE) {
                 then.accept(response);

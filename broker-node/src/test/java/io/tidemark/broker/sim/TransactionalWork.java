@@ -69,7 +69,10 @@ final class TransactionalWork {
     }
 
     Application application(String id) {
-        return applications.stream().filter(one -> one.id.equals(id)).findFirst().orElseThrow();
+        return applications.stream()
+                .filter(one -> one.id.equals(id))
+                .findFirst()
+                .orElseThrow();
     }
 
     // ---- topics, as the controllers know them ----
@@ -160,7 +163,8 @@ final class TransactionalWork {
             PartitionState state = coordinatorOf(id);
             int epochsLeft = chance.between(2, applications.get(i).isNew() ? 12 : 4);
             TransactionLogValue value = new TransactionLogValue()
-                    .setProducerId((PREPARED_IDS + i) * profile.coordinators() + state.id().partition())
+                    .setProducerId((PREPARED_IDS + i) * profile.coordinators()
+                            + state.id().partition())
                     .setProducerEpoch((short) (Short.MAX_VALUE - epochsLeft))
                     .setTransactionTimeoutMs(1_000)
                     .setTransactionLastUpdateTimestampMs(sim.wallMs());

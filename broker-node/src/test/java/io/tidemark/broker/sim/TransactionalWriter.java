@@ -96,7 +96,13 @@ final class TransactionalWriter {
             connection.send(request, arrives, response -> {
                 Errors error = TransactionRequests.errorOf(response);
                 errors.add(error);
-                sim.trace().note("write", transaction.number, target.topic(), target.id().partition(), error.name());
+                sim.trace()
+                        .note(
+                                "write",
+                                transaction.number,
+                                target.topic(),
+                                target.id().partition(),
+                                error.name());
                 if (error == Errors.NONE && !sim.transactions().mayBeReplaced(target)) {
                     sim.transactions().checks().acknowledged(target.id(), write.content());
                 }

@@ -2,8 +2,6 @@ package io.tidemark.broker.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.transaction.OffsetCommitOrder;
-import io.tidemark.broker.transaction.Producer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -55,7 +55,8 @@ class ExactlyOnceTest {
         List<Attempt> alone = List.of(attempt(1, UNKNOWN));
 
         assertThat(violations(judge(alone, List.of(List.of(10L, 11L))))).isEmpty();
-        assertThat(violations(judge(UNKNOWN_THEN_COMMIT, List.of(List.of(20L, 21L))))).isEmpty();
+        assertThat(violations(judge(UNKNOWN_THEN_COMMIT, List.of(List.of(20L, 21L)))))
+                .isEmpty();
         assertThat(violations(judge(alone, List.of(List.of(10L))))).containsEntry(Measure.TORN, 1L);
     }
 

@@ -105,7 +105,10 @@ class ReportsTest {
 
         assertThat(TextReport.summary(outcome)).startsWith("NOT").contains(" 2 torn ");
         assertThat(HtmlReport.of(outcome)).contains("<tr class=\"bad\"><td>torn</td>");
-        assertThat(new ObjectMapper().readTree(JsonReport.of(outcome)).at("/measures/torn/value").asLong())
+        assertThat(new ObjectMapper()
+                        .readTree(JsonReport.of(outcome))
+                        .at("/measures/torn/value")
+                        .asLong())
                 .isEqualTo(2);
     }
 

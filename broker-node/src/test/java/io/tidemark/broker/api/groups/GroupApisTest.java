@@ -8,7 +8,6 @@ import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.api.TestApis;
 import io.tidemark.broker.api.TestBroker;
-import io.tidemark.broker.api.groups.GroupApis;
 import io.tidemark.broker.group.GroupSettings;
 import io.tidemark.broker.group.Groups;
 import io.tidemark.broker.log.LogSettings;
