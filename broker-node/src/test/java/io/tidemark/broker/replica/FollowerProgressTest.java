@@ -43,6 +43,18 @@ class FollowerProgressTest {
         assertThat(follower.lastCaughtUpMs()).isEqualTo(500);
     }
 
+    @Test
+    void r4_10_lateFetchDoesNotMakeTheFollowerOfAnIdlePartitionLag() {
+        SessionClock abandoned = new SessionClock();
+        says(abandoned, 100, 90);
+        says(clock, 200, 100);
+        clock.fetched(5_000, 12);
+
+        says(abandoned, 5_100, 91);
+
+        assertThat(follower.caughtUp(100, 5_100, LAG)).isTrue();
+    }
+
     /** Incarnation 12 fetches at {@code offset} in this session. */
     private void says(SessionClock session, long nowMs, long offset) {
         session.fetched(nowMs, 12);
