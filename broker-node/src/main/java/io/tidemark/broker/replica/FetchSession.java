@@ -190,6 +190,10 @@ public final class FetchSession {
             } else {
                 known.want = row.want();
                 known.told = true;
+                if (follower) {
+                    // R4.31: a follower ignores an answer to its former position, and so the high watermark in it.
+                    known.sentHighWatermark = -1;
+                }
                 unread.remove(known);
             }
             dirty.add(known);

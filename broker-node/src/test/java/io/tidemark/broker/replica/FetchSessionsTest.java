@@ -189,6 +189,17 @@ class FetchSessionsTest {
     }
 
     @Test
+    void r4_31_followerLearnsTheHighWatermarkAgainAtANewPosition() {
+        FetchSession session = new FetchSession(5, true, 0);
+        session.update(List.of(row(A, 44)), List.of(), new ArrayList<>());
+        session.partition(A).sent(45, 45, 0);
+
+        session.update(List.of(row(A, 45)), List.of(), new ArrayList<>());
+
+        assertThat(session.partition(A).news(45, 45, 0)).isTrue();
+    }
+
+    @Test
     void r4_32_sessionIsEvictedOnlyPastTheIdleLimit() {
         FetchSession old = sessions.resolve(0, 0, false, 0).session();
         sessions.resolve(0, 0, false, 1);
