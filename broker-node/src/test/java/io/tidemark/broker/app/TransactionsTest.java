@@ -83,6 +83,7 @@ class TransactionsTest {
         }
     }
 
+    @Tag("cluster")
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     abstract static class Cases {
         private final int version;
