@@ -98,7 +98,8 @@ final class FollowerProgress {
         for (int i = 0; i < elsewhere.size(); i++) {
             // B14: in an idle partition, only the session in use shows that the follower is still caught up.
             if (elsewhere.get(i).end == leaderEnd) {
-                lastCaughtUpMs = Math.max(lastCaughtUpMs, elsewhere.get(i).session.lastFetchMs());
+                lastCaughtUpMs =
+                        Math.max(lastCaughtUpMs, elsewhere.get(i).session.lastFetchMs());
             }
         }
         if (offset >= leaderEnd) {
