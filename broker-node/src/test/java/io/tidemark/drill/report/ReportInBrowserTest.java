@@ -63,7 +63,7 @@ class ReportInBrowserTest {
     }
 
     private static String page(long lost) {
-        return HtmlReport.of(ReportsTest.outcome(Map.of(Measure.LOST, lost), 5, List.of()));
+        return HtmlReport.of(ReportsTest.outcome(ReportsTest.all(Map.of(Measure.LOST, lost)), 5, List.of()));
     }
 
     @ParameterizedTest

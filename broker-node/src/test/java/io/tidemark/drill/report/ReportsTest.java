@@ -70,7 +70,7 @@ class ReportsTest {
     }
 
     /** Returns the usual value of each measure, overridden by the given ones. */
-    private static Map<Measure, Long> all(Map<Measure, Long> given) {
+    static Map<Measure, Long> all(Map<Measure, Long> given) {
         EnumMap<Measure, Long> found = new EnumMap<>(Measure.class);
         for (Measure measure : Measure.values()) {
             found.put(measure, Math.max(0, measure.usual().least()));
