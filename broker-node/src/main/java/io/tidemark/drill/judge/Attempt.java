@@ -14,7 +14,7 @@ public record Attempt(int serial, Outcome outcome, List<Result> results) {
         results = List.copyOf(results);
     }
 
-    /** What a reader with read_committed must receive of the transaction. */
+    /** The outcome decides which results of the transaction a read_committed consumer must receive. */
     public enum Outcome {
         /** The commit succeeded: all results. */
         COMMITTED,
