@@ -27,6 +27,15 @@ public record ProducerState(
         return batches.isEmpty() ? -1 : batches.get(batches.size() - 1).lastSequence();
     }
 
+    /** True if the newest data batch is known, and ends below that offset. */
+    boolean endsBelow(long offset) {
+        return !batches.isEmpty() && batches.get(batches.size() - 1).lastOffset() < offset;
+    }
+
+    ProducerState withoutTransaction() {
+        return new ProducerState(epoch, batches, lastTimestamp, -1, coordinatorEpoch);
+    }
+
     /**
      * Returns the state after {@code header} was appended. Accepts every batch (R5.34).
      *

@@ -142,6 +142,28 @@ public final class ProducerStates {
         return new AbortedTransaction(marker.producerId(), firstOffset, newestAborted, stable, previous);
     }
 
+    /**
+     * T3.18: closes the open transactions whose records are all deleted. A replica that starts at the log start offset
+     * never learns of them, so as a leader it would not replace a lost marker. A later batch opens such a transaction
+     * again.
+     *
+     * @param logStart must be durable: a deleted record that came back would count as committed
+     * @param end the end offset of all batches that were appended
+     */
+    public void closeDeletedTransactions(long logStart, long end) {
+        if (unstable.oldestOpen() >= logStart) {
+            return;
+        }
+        for (Long id : unstable.openBelow(logStart)) {
+            ProducerState state = byId.get(id);
+            if (state.endsBelow(logStart)) {
+                byId.put(id, state.withoutTransaction());
+                // It has held the last stable offset in place of later ones, whose markers may not be replicated yet.
+                unstable.ended(state.openTransactionStart(), end - 1);
+            }
+        }
+    }
+
     UnstableTransactions unstable() {
         return unstable;
     }

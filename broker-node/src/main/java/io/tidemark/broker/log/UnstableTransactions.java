@@ -1,6 +1,7 @@
 package io.tidemark.broker.log;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -30,7 +31,7 @@ final class UnstableTransactions {
             if (ended.size() == MOST_ENDED) {
                 joinNeighbours();
             }
-            ended.put(markerOffset, firstOffset);
+            ended.putIfAbsent(markerOffset, firstOffset);
         }
         open.remove(firstOffset);
     }
@@ -67,6 +68,11 @@ final class UnstableTransactions {
     /** The producers with an open transaction, the oldest transaction first. */
     Iterable<Long> openProducers() {
         return open.values();
+    }
+
+    /** Returns the producers whose open transactions begin below that offset, the oldest transaction first. */
+    List<Long> openBelow(long offset) {
+        return List.copyOf(open.headMap(offset).values());
     }
 
     UnstableTransactions copy() {

@@ -122,6 +122,8 @@ public final class Turn implements WorkOrder.Owner {
     @Override
     public void ended() {
         if (!work.paused() && !work.stopped() && partition.takeTold()) {
+            SegmentLog log = partition.log();
+            log.producers().closeDeletedTransactions(partition.replica().storedLogStart(), log.stagedEndOffset());
             tick.schedule();
         }
     }

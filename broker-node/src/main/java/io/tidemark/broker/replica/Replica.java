@@ -477,7 +477,7 @@ public final class Replica {
     }
 
     /** The durable log start: after any crash the log starts there or above (R3.27). */
-    long storedLogStart() {
+    public long storedLogStart() {
         return log.storedStart();
     }
 

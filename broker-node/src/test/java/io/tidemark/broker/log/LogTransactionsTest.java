@@ -73,6 +73,46 @@ class LogTransactionsTest {
         assertThat(rig.aborted(5, 9)).containsExactly("1@1");
     }
 
+    /** T3.18, TX24: a leader that started at offset 10 does not know producer 3, and would never abort it. */
+    @ParameterizedTest
+    @CsvSource({"9, 9", "10, 11"})
+    void transactionWithoutARecordLeftHoldsNothing(long logStart, long stable) throws IOException {
+        rig.write(HISTORY);
+
+        deleteBelow(logStart);
+
+        assertThat(rig.stableOffset(11)).isEqualTo(stable);
+    }
+
+    /** T3.18. */
+    @Test
+    void deletedTransactionHoldsItsLaterRecords() throws IOException {
+        rig.write(HISTORY);
+        deleteBelow(10);
+
+        rig.write("3:c=2; x=3");
+        assertThat(rig.stableOffset(13)).isEqualTo(11);
+
+        rig.write("3:abort");
+        assertThat(rig.committed()).containsExactly("10:x=2", "12:x=3");
+    }
+
+    /** T3.9, T3.18. */
+    @Test
+    void transactionThatEndedBehindADeletedOneHoldsUntilItsMarkerIsReplicated() throws IOException {
+        rig.write("1:a=1; 2:b=1; 2:abort");
+
+        deleteBelow(1);
+
+        assertThat(rig.stableOffset(2)).isLessThanOrEqualTo(1);
+        assertThat(rig.stableOffset(3)).isEqualTo(3);
+    }
+
+    private void deleteBelow(long logStart) {
+        rig.log.raiseLogStart(logStart);
+        rig.log.producers().closeDeletedTransactions(logStart, rig.log.stagedEndOffset());
+    }
+
     @Test
     void followerThatStartsInsideATransactionKnowsItsRest() throws IOException {
         TransactionalLog follower = new TransactionalLog(2);
