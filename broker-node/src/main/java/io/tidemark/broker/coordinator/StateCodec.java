@@ -18,7 +18,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogKey;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
@@ -32,6 +31,9 @@ final class StateCodec {
     private static final short VALUE_VERSION = 1;
     private static final int BATCH_BYTES = 256 << 10;
     private static final TransactionState[] STATES = TransactionState.values();
+
+    /** In a value, the state follows the version, the producer id, its epoch and the timeout. */
+    private static final int STATE_AT = 2 + 8 + 2 + 4;
 
     /** Thrown for a record that this version cannot understand, and must not skip (T2.22). */
     static final class UnknownValueException extends RuntimeException {
@@ -55,8 +57,7 @@ final class StateCodec {
                 batch.clear();
                 bytes = 0;
             }
-            byte[] key = MessageUtil.toVersionPrefixedBytes(
-                    KEY_TYPE, new TransactionLogKey().setTransactionalId(record.id()));
+            byte[] key = keyOf(record.id());
             byte[] value = record.transaction() == null
                     ? null
                     : MessageUtil.toVersionPrefixedBytes(VALUE_VERSION, valueOf(record.transaction()));
@@ -107,31 +108,45 @@ final class StateCodec {
         return new ArrayList<>(topics.values());
     }
 
-    /** Returns null for a record with an unknown type of key. Throws {@link UnknownValueException}. */
-    static StateRecord decode(Record record) {
-        ByteBuffer key = record.key();
-        if (key == null || key.remaining() < 2 || key.getShort() != KEY_TYPE) {
-            return null;
-        }
-        String id = new TransactionLogKey(new ByteBufferAccessor(key), KEY_TYPE).transactionalId();
-        return new StateRecord(record.offset(), id, record.hasValue() ? transactionOf(record.value()) : null);
+    static byte[] keyOf(String id) {
+        return MessageUtil.toVersionPrefixedBytes(KEY_TYPE, new TransactionLogKey().setTransactionalId(id));
     }
 
-    private static Transaction transactionOf(ByteBuffer bytes) {
-        short version = bytes.getShort();
+    /** False for a key of another type, whose record is skipped (T2.22). Does not change the buffer. */
+    static boolean isKnownKey(ByteBuffer key) {
+        return key != null && key.remaining() >= Short.BYTES && key.getShort(key.position()) == KEY_TYPE;
+    }
+
+    /** Returns the state without decoding the value or changing the buffer. Throws {@link UnknownValueException}. */
+    static TransactionState stateOf(ByteBuffer value) {
+        short version = value.getShort(value.position());
         if (version < 0 || version > VALUE_VERSION) {
             throw new UnknownValueException("its value has the unknown version " + version);
         }
-        TransactionLogValue value = new TransactionLogValue(new ByteBufferAccessor(bytes), version);
-        if (value.transactionStatus() < 0 || value.transactionStatus() >= STATES.length) {
-            throw new UnknownValueException("it has the unknown state " + value.transactionStatus());
+        byte state = value.get(value.position() + STATE_AT);
+        if (state < 0 || state >= STATES.length) {
+            throw new UnknownValueException("it has the unknown state " + state);
         }
+        return STATES[state];
+    }
+
+    /** Consumes both buffers of a record that is no tombstone. Throws {@link UnknownValueException}. */
+    static StateRecord decode(long offset, ByteBuffer key, ByteBuffer value) {
+        short keyType = key.getShort();
+        String id = new TransactionLogKey(new ByteBufferAccessor(key), keyType).transactionalId();
+        return new StateRecord(offset, id, transactionOf(value));
+    }
+
+    private static Transaction transactionOf(ByteBuffer bytes) {
+        TransactionState state = stateOf(bytes);
+        short version = bytes.getShort();
+        TransactionLogValue value = new TransactionLogValue(new ByteBufferAccessor(bytes), version);
         return new Transaction(
                 new Producer(value.producerId(), value.producerEpoch()),
                 previousOf(value),
                 value.nextProducerId(),
                 value.transactionTimeoutMs(),
-                STATES[value.transactionStatus()],
+                state,
                 partitionsOf(value.transactionPartitions()),
                 value.transactionStartTimestampMs(),
                 value.transactionLastUpdateTimestampMs(),

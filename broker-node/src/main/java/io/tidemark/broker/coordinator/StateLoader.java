@@ -61,19 +61,27 @@ final class StateLoader implements ReadSink {
             beside(() -> replay(slice, logStart));
             return;
         }
-        Coordinator.Loaded loaded = new Coordinator.Loaded(
-                epoch, newestConnection, replay.records(), host.replica().stagedEnd());
+        long logEnd = host.replica().stagedEnd();
         MonoTime now = loop.now();
         WallTime wall = context.wallTime();
         beside(() -> {
+            LoadedIds ids = replay.ids();
+            int count = ids.size();
+            Coordinator.Loaded loaded = new Coordinator.Loaded(epoch, newestConnection, ids.takeActive(), ids, logEnd);
             Coordinator coordinator = new Coordinator(context.settings(), loaded, now, wall);
-            return () -> loaded(coordinator);
+            return () -> loaded(coordinator, count);
         });
     }
 
     /** Runs {@code work} on a reader thread, and then its result on the loop. */
     private void beside(Supplier<Runnable> work) {
-        loop.ports().readers().execute(() -> loop.post(work.get()));
+        loop.ports().readers().execute(() -> {
+            try {
+                loop.post(work.get());
+            } catch (RuntimeException e) {
+                loop.post(() -> unreadable(e));
+            }
+        });
     }
 
     private Runnable replay(FileSlice slice, long logStart) {
@@ -83,20 +91,18 @@ final class StateLoader implements ReadSink {
             return replay.replay(batches.flip(), logStart) ? this::readNext : this::damaged;
         } catch (IOException e) {
             return this::damaged;
-        } catch (RuntimeException e) {
-            return () -> unreadable(e);
         } finally {
             slice.release();
         }
     }
 
-    private void loaded(Coordinator coordinator) {
+    private void loaded(Coordinator coordinator, int ids) {
         if (replay.skipped() > 0) {
             LOG.warn("[{}] skipped {} records with an unknown type of key", host.name(), replay.skipped());
         }
-        if (!replay.records().isEmpty()) {
+        if (ids > 0) {
             long tookMs = loop.now().ms() - startedMs;
-            loop.log(host.name(), "loaded " + replay.records().size() + " transactional ids in " + tookMs + " ms");
+            loop.log(host.name(), "loaded " + ids + " transactional ids in " + tookMs + " ms");
         }
         then.accept(coordinator);
     }
@@ -110,7 +116,7 @@ final class StateLoader implements ReadSink {
 
     /** T2.22. */
     private void unreadable(RuntimeException cause) {
-        problem = "the record at offset " + replay.next() + " cannot be read: " + cause.getMessage();
+        problem = "a record at or before offset " + replay.next() + " cannot be read: " + cause.getMessage();
         LOG.error(
                 "[{}] the transactions of this partition cannot be served, because {}. Upgrade this broker, or move"
                         + " the leadership to a broker of a newer version",

@@ -1,18 +1,14 @@
 package io.tidemark.broker.coordinator;
 
 import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.transaction.StateRecord;
 import java.nio.ByteBuffer;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 
 /** Folds the batches of a partition of {@code __transaction_state} into the last record of each id. Not thread-safe. */
 final class StateReplay {
-    private final Map<String, StateRecord> records = new HashMap<>();
+    private final LoadedIds ids = new LoadedIds();
     private long next;
     private long skipped;
 
@@ -26,8 +22,8 @@ final class StateReplay {
         return skipped;
     }
 
-    Collection<StateRecord> records() {
-        return records.values();
+    LoadedIds ids() {
+        return ids;
     }
 
     /**
@@ -49,22 +45,12 @@ final class StateReplay {
                 // Since the last read, compaction may have gathered replayed records with later ones.
                 if (record.offset() >= next) {
                     next = record.offset();
-                    apply(StateCodec.decode(record));
+                    skipped += ids.apply(record) ? 0 : 1;
                 }
             }
             next = batch.nextOffset();
             at += size;
         }
         return true;
-    }
-
-    private void apply(StateRecord record) {
-        if (record == null) {
-            skipped++;
-        } else if (record.transaction() == null) {
-            records.remove(record.id());
-        } else {
-            records.put(record.id(), record);
-        }
     }
 }

@@ -43,10 +43,10 @@ public final class Coordinator {
      *
      * @param epoch the leader epoch of its partition
      * @param newestConnection the newest connection to this broker at the election (T0.10)
-     * @param records the last record of each id, without tombstones
+     * @param records the last record of each id that does not rest, without tombstones
      * @param logEnd the log end offset
      */
-    public record Loaded(int epoch, long newestConnection, Collection<StateRecord> records, long logEnd) {}
+    public record Loaded(int epoch, long newestConnection, Collection<StateRecord> records, RestingIds resting, long logEnd) {}
 
     private final TransactionSettings settings;
     private final int epoch;
@@ -73,7 +73,7 @@ public final class Coordinator {
         this.epoch = loaded.epoch();
         this.newestConnection = loaded.newestConnection();
         this.loadedEnd = loaded.logEnd();
-        this.table = new TransactionTable(loaded.records().size());
+        this.table = new TransactionTable(loaded.resting(), now.ms(), wall.ms());
         this.log = new StateLog(loaded.logEnd());
         this.nextExpiryMs = now.ms() + settings.idExpirationCheckMs();
         for (StateRecord record : loaded.records()) {
@@ -345,12 +345,6 @@ public final class Coordinator {
         return row == null ? null : row.transaction();
     }
 
-    /** Returns the last record of the open or ending transaction of a producer id; null if there is none. */
-    public StateRecord active(long producerId) {
-        Row row = table.active(producerId);
-        return row == null ? null : row.record();
-    }
-
     /** Passes the last record of each open or ending transaction to {@code each}. */
     public void forEachActive(Consumer<StateRecord> each) {
         table.activeRows().forEach(row -> each.accept(row.record()));
@@ -358,7 +352,7 @@ public final class Coordinator {
 
     /** Passes the last record of each transactional id to {@code each}. */
     public void forEach(Consumer<StateRecord> each) {
-        table.rows().forEach(row -> each.accept(row.record()));
+        table.forEach(each);
     }
 
     /** Returns the partitions that an ending transaction waits for; none until its Prepare record is replicated. */

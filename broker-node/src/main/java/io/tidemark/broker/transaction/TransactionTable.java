@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Holds the transactional ids of one coordinator with their deadlines. Times are monotonic milliseconds (T2.19). */
 final class TransactionTable {
@@ -33,7 +34,7 @@ final class TransactionTable {
         }
     }
 
-    private final Map<String, Row> byId;
+    private final Map<String, Row> byId = new HashMap<>();
 
     /** The rows whose transaction is open or ending. */
     private final Map<Long, Row> activeByProducer = new HashMap<>();
@@ -41,13 +42,23 @@ final class TransactionTable {
     private final TreeSet<Row> open =
             new TreeSet<>(Comparator.<Row>comparingLong(row -> row.deadlineMs).thenComparing(row -> row.record.id()));
 
-    TransactionTable(int expectedIds) {
-        this.byId = new HashMap<>(expectedIds + expectedIds / 2);
+    private final RestingIds resting;
+
+    // The moment of the load on both clocks. A resting id ages from there on the monotonic one.
+    private final long loadedMs;
+    private final long loadedWallMs;
+
+    TransactionTable(RestingIds resting, long loadedMs, long loadedWallMs) {
+        this.resting = resting;
+        this.loadedMs = loadedMs;
+        this.loadedWallMs = loadedWallMs;
     }
 
     /** Returns null if the id is unknown. */
     Row get(String id) {
-        return byId.get(id);
+        Row row = byId.get(id);
+        StateRecord loaded = row == null ? resting.take(id) : null;
+        return loaded == null ? row : put(loaded, loadedMs, loadedWallMs);
     }
 
     /** Returns the row with an open or ending transaction of this producer id; null if there is none. */
@@ -59,8 +70,9 @@ final class TransactionTable {
         return activeByProducer.values();
     }
 
-    Collection<Row> rows() {
-        return byId.values();
+    void forEach(Consumer<StateRecord> each) {
+        byId.values().forEach(row -> each.accept(row.record));
+        resting.forEach(each);
     }
 
     /** Applies a record that is not a tombstone, whether it is new or loaded. */
@@ -106,6 +118,9 @@ final class TransactionTable {
             }
         }
         unused.forEach(byId::remove);
+        // A record from the future counts as written at the load.
+        long sinceWallMs = sinceMs >= loadedMs ? Long.MAX_VALUE : loadedWallMs - (loadedMs - sinceMs);
+        unused.addAll(resting.takeUnchangedSince(sinceWallMs, limit - unused.size()));
         return unused;
     }
 }

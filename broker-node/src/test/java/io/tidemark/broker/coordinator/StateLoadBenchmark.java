@@ -120,12 +120,12 @@ public class StateLoadBenchmark {
             file.read(batches);
             replay.replay(batches.flip(), 0);
         }
-        if (replay.next() != (long) ids * recordsPerId || replay.records().size() != ids) {
+        if (replay.next() != (long) ids * recordsPerId || replay.ids().size() != ids) {
             throw new IllegalStateException("the replay stopped at offset " + replay.next());
         }
         return new Coordinator(
                 TransactionSettings.DEFAULTS,
-                new Coordinator.Loaded(1, 0, replay.records(), replay.next()),
+                new Coordinator.Loaded(1, 0, replay.ids().takeActive(), replay.ids(), replay.next()),
                 new MonoTime(0),
                 new WallTime(WALL_MS));
     }

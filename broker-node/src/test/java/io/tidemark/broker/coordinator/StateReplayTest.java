@@ -1,19 +1,28 @@
 package io.tidemark.broker.coordinator;
 
+import static java.util.concurrent.TimeUnit.HOURS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.transaction.Coordinator;
+import io.tidemark.broker.transaction.CoordinatorEvent;
+import io.tidemark.broker.transaction.Leaders;
 import io.tidemark.broker.transaction.Producer;
 import io.tidemark.broker.transaction.StateRecord;
 import io.tidemark.broker.transaction.Transaction;
 import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.broker.transaction.TransactionSettings;
 import io.tidemark.broker.transaction.TransactionState;
+import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.WallTime;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -24,6 +33,7 @@ import org.apache.kafka.coordinator.transaction.TransactionMetadata;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.organicdesign.fp.collections.PersistentHashSet;
 
@@ -32,6 +42,7 @@ import org.organicdesign.fp.collections.PersistentHashSet;
 class StateReplayTest {
     private static final Producer PRODUCER = new Producer(7, (short) 3);
     private static final Transaction OPEN = transaction(TransactionState.ONGOING, Producer.NONE, Transaction.NO_ID);
+    private static final Transaction IDLE = transaction(TransactionState.EMPTY, Producer.NONE, Transaction.NO_ID);
 
     private final StateReplay replay = new StateReplay();
 
@@ -60,6 +71,12 @@ class StateReplayTest {
         return log.flip();
     }
 
+    private List<StateRecord> replayed() {
+        List<StateRecord> records = new ArrayList<>();
+        replay.ids().forEach(records::add);
+        return records;
+    }
+
     private static ByteBuffer foreign(byte[] key, byte[] value) {
         return MemoryRecords.withRecords(0, Compression.NONE, 0, new SimpleRecord(1, key, value))
                 .buffer();
@@ -76,7 +93,7 @@ class StateReplayTest {
 
         assertThat(replay.replay(log(records), 0)).isTrue();
 
-        assertThat(replay.records()).containsExactlyInAnyOrderElementsOf(records);
+        assertThat(replayed()).containsExactlyInAnyOrderElementsOf(records);
     }
 
     @ParameterizedTest
@@ -111,8 +128,54 @@ class StateReplayTest {
                         new StateRecord(8, "gone", null))),
                 5);
 
-        assertThat(replay.records()).containsExactly(last);
+        assertThat(replayed()).containsExactly(last);
         assertThat(replay.next()).isEqualTo(9);
+    }
+
+    /** The records of {@link #log} have the timestamp 1. */
+    private Coordinator load(long wallMs, StateRecord... records) {
+        replay.replay(log(List.of(records)), 0);
+        Coordinator coordinator = new Coordinator(
+                TransactionSettings.DEFAULTS,
+                new Coordinator.Loaded(1, 0, replay.ids().takeActive(), replay.ids(), records.length),
+                new MonoTime(0),
+                new WallTime(wallMs));
+        step(coordinator, 0, new CoordinatorEvent.MetadataChanged(id -> new Leaders.Leader(1, 0), true));
+        step(coordinator, 0, new CoordinatorEvent.HighWatermarkMoved(records.length));
+        return coordinator;
+    }
+
+    private static void step(Coordinator coordinator, long nowMs, CoordinatorEvent event) {
+        coordinator.step(new MonoTime(nowMs), new WallTime(0), event);
+    }
+
+    private static List<String> idsOf(Consumer<Consumer<StateRecord>> source) {
+        List<String> ids = new ArrayList<>();
+        source.accept(record -> ids.add(record.id()));
+        return ids;
+    }
+
+    @Test
+    void t2_23_restingIdIsKnownOnceBeforeAndAfterItsFirstUse() {
+        Coordinator coordinator = load(1, new StateRecord(0, "open", OPEN), new StateRecord(1, "idle", IDLE));
+
+        assertThat(idsOf(coordinator::forEachActive)).containsExactly("open");
+        assertThat(idsOf(coordinator::forEach)).containsExactlyInAnyOrder("open", "idle");
+        assertThat(coordinator.transaction("idle")).isEqualTo(IDLE);
+        assertThat(coordinator.transaction("other")).isNull();
+        assertThat(idsOf(coordinator::forEach)).containsExactlyInAnyOrder("open", "idle");
+    }
+
+    /** T2.18, T2.19: the time before the load counts by the wall clock, and the time after it does not. */
+    @ParameterizedTest
+    @CsvSource({"0, 167, true", "0, 168, false", "100, 67, true", "100, 68, false", "-100, 168, false"})
+    void restingIdExpiresAfterAWeek(long hoursBeforeLoad, long hoursAfterLoad, boolean known) {
+        Coordinator coordinator = load(1 + HOURS.toMillis(hoursBeforeLoad), new StateRecord(0, "idle", IDLE));
+
+        step(coordinator, HOURS.toMillis(hoursAfterLoad), new CoordinatorEvent.Tick());
+
+        assertThat(coordinator.hasUnwritten()).as("a tombstone").isEqualTo(!known);
+        assertThat(coordinator.transaction("idle") != null).isEqualTo(known);
     }
 
     @Test
@@ -125,7 +188,7 @@ class StateReplayTest {
                 .hasSizeGreaterThan(1)
                 .allMatch(batch -> batch.remaining() < 512 << 10);
         replay.replay(log(records), 0);
-        assertThat(new HashSet<>(replay.records())).isEqualTo(new HashSet<>(records));
+        assertThat(new HashSet<>(replayed())).isEqualTo(new HashSet<>(records));
     }
 
     @Test
@@ -134,7 +197,7 @@ class StateReplayTest {
         log.put(log.limit() - 5, (byte) ~log.get(log.limit() - 5));
 
         assertThat(replay.replay(log, 0)).isFalse();
-        assertThat(replay.records()).isEmpty();
+        assertThat(replayed()).isEmpty();
         assertThat(replay.next()).isZero();
     }
 

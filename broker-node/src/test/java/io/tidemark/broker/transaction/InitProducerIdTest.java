@@ -146,8 +146,9 @@ class InitProducerIdTest {
         assertThat(exhausted.answerMarker(A, NONE).marker().producer()).isEqualTo(epoch(32767));
         exhausted.replicate();
         assertThat(exhausted.answer(next).error()).isEqualTo(NONE);
-        assertThat(exhausted.core.active(PID)).isNull();
-        assertThat(exhausted.core.active(NEXT.id()).transaction().partitions()).containsExactly(B);
+        assertThat(exhausted.transaction().producer()).isEqualTo(NEXT);
+        assertThat(exhausted.transaction().partitions()).containsExactly(B);
+        assertThat(exhausted.call(new Request.Inquire(LAST, A)).error()).isEqualTo(ErrorCode.TRANSACTION_ABORTABLE);
     }
 
     /** Each request is repeated at a new coordinator, before and after the markers. Given epoch 0 is a new id's. */

@@ -7,6 +7,7 @@ import io.tidemark.broker.transaction.CoordinatorEffect.SendMarker;
 import io.tidemark.broker.transaction.CoordinatorEvent;
 import io.tidemark.broker.transaction.Leaders;
 import io.tidemark.broker.transaction.Request;
+import io.tidemark.broker.transaction.RestingIds;
 import io.tidemark.broker.transaction.StateRecord;
 import io.tidemark.broker.transaction.TransactionSettings;
 import io.tidemark.broker.transaction.TransactionState;
@@ -51,7 +52,7 @@ final class CoordinatorNode extends LogNode {
         }
         core = new Coordinator(
                 TransactionSettings.DEFAULTS,
-                new Coordinator.Loaded(origin.epoch(), origin.newestConnection(), List.of(last), log.size()),
+                new Coordinator.Loaded(origin.epoch(), origin.newestConnection(), List.of(last), RestingIds.NONE, log.size()),
                 new MonoTime(0),
                 WALL);
     }

@@ -1,0 +1,80 @@
+package io.tidemark.broker.coordinator;
+
+import io.tidemark.broker.transaction.RestingIds;
+import io.tidemark.broker.transaction.StateRecord;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.common.record.internal.Record;
+
+/** Keeps the last state record of each transactional id as it was read, and decodes it when it is needed. */
+final class LoadedIds implements RestingIds {
+    private final LastValues values = new LastValues();
+
+    int size() {
+        return values.size();
+    }
+
+    /** Applies the next record of the log. Returns false if its type of key is unknown, and throws if its value is. */
+    boolean apply(Record record) {
+        ByteBuffer key = record.key();
+        if (!StateCodec.isKnownKey(key)) {
+            return false;
+        }
+        if (record.hasValue()) {
+            ByteBuffer value = record.value();
+            StateCodec.stateOf(value);
+            values.put(key, value, record.offset(), record.timestamp());
+        } else {
+            int entry = values.find(key);
+            if (entry != LastValues.NO_ENTRY) {
+                values.remove(entry);
+            }
+        }
+        return true;
+    }
+
+    /** Removes and returns the records of the open and ending transactions. The other ids then rest. */
+    List<StateRecord> takeActive() {
+        List<StateRecord> active = new ArrayList<>();
+        values.forEach(entry -> StateCodec.stateOf(values.value(entry)).idle() || active.add(take(entry)));
+        return active;
+    }
+
+    @Override
+    public StateRecord take(String id) {
+        int entry = values.size() == 0 ? LastValues.NO_ENTRY : values.find(ByteBuffer.wrap(StateCodec.keyOf(id)));
+        return entry == LastValues.NO_ENTRY ? null : take(entry);
+    }
+
+    @Override
+    public List<String> takeUnchangedSince(long wallMs, int limit) {
+        List<String> unchanged = new ArrayList<>();
+        values.forEach(entry -> {
+            if (unchanged.size() < limit && values.timestampMs(entry) <= wallMs) {
+                unchanged.add(take(entry).id());
+            }
+            return unchanged.size() < limit;
+        });
+        return unchanged;
+    }
+
+    @Override
+    public void forEach(Consumer<StateRecord> each) {
+        values.forEach(entry -> {
+            each.accept(decode(entry));
+            return true;
+        });
+    }
+
+    private StateRecord take(int entry) {
+        StateRecord record = decode(entry);
+        values.remove(entry);
+        return record;
+    }
+
+    private StateRecord decode(int entry) {
+        return StateCodec.decode(values.offset(entry), values.key(entry), values.value(entry));
+    }
+}

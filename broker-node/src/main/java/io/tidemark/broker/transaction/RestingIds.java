@@ -1,0 +1,35 @@
+package io.tidemark.broker.transaction;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Holds the loaded transactional ids that have no open or ending transaction, until they are used or expire (T2.23).
+ * Most ids of a large log are never used again, so a load does not create objects for them. Called on the coordinator's
+ * thread only.
+ */
+public interface RestingIds {
+    RestingIds NONE = new RestingIds() {
+        @Override
+        public StateRecord take(String id) {
+            return null;
+        }
+
+        @Override
+        public List<String> takeUnchangedSince(long wallMs, int limit) {
+            return List.of();
+        }
+
+        @Override
+        public void forEach(Consumer<StateRecord> each) {}
+    };
+
+    /** Removes an id and returns its last record; null if the id is not here. */
+    StateRecord take(String id);
+
+    /** Removes and returns at most {@code limit} ids whose last record was written at or before this wall time. */
+    List<String> takeUnchangedSince(long wallMs, int limit);
+
+    /** Passes the last record of each id to {@code each}. */
+    void forEach(Consumer<StateRecord> each);
+}
