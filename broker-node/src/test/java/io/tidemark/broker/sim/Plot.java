@@ -58,7 +58,11 @@ enum Plot {
     /** A copy with the records of a transaction, and without its marker, replaces a partition's only replica. */
     LOST_MARKER(Situation.TX24_LEADER_ABORTS_WHAT_IS_LEFT),
     /** A second producer starts with the same id, while the first one pauses. */
-    RIVAL(Situation.TX25_OLD_CLIENT_BECOMES_NEW, Situation.TX26_FENCED_PRODUCER_GOES_ON);
+    RIVAL(Situation.TX25_OLD_CLIENT_BECOMES_NEW, Situation.TX26_FENCED_PRODUCER_GOES_ON),
+    /** All brokers restart in turn under 200 producers. */
+    ROLL(Situation.TX21_ALL_BROKERS_HAVE_RESTARTED),
+    /** A follower with the records of a transaction dies before its abort, and stays away while the others compact. */
+    ABSENT_REPLICA(Situation.TX23_RETURNED_REPLICA_LISTS_THE_ABORT);
 
     /** From this seed on, one plot is the only fault, for a thousand seeds each. Add new plots at the end. */
     static final long FIRST_SEED = 6_000_000_000L;
@@ -75,6 +79,11 @@ enum Plot {
     /** Returns the plot that is the only fault of this seed; null if there is none. */
     static Plot ofSeed(long seed) {
         return seed < FIRST_SEED ? null : values()[(int) ((seed - FIRST_SEED) / SEEDS_EACH % values().length)];
+    }
+
+    /** False for the plots that need a healthy cluster, and so are never combined with other faults. */
+    boolean mixes() {
+        return this != ROLL && this != ABSENT_REPLICA;
     }
 
     long firstSeed() {

@@ -34,7 +34,7 @@ final class Route {
 
     /** Waits for a moment, asks any broker for the leader, and runs the task. */
     void retry(Runnable task) {
-        sim.queue().after(chance.delay(20_000, 400_000), () -> {
+        sim.queue().after(chance.delay(20_000, sim.transactions().profile().backoffMicros()), () -> {
             refresh();
             task.run();
         });

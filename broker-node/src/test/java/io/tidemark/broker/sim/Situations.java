@@ -60,6 +60,9 @@ final class Situations {
     private final Set<String> usedByOldClients = new HashSet<>();
     private final Map<Integer, Long> indexLostAt = new HashMap<>();
 
+    /** For each broker, a transaction that was aborted in its absence. */
+    private final Map<Integer, TransactionScan.Span> missed = new HashMap<>();
+
     Situations(Simulation sim, TransactionChecks checks) {
         this.sim = sim;
         this.checks = checks;
@@ -295,9 +298,17 @@ final class Situations {
         indexLostAt.put(broker, sim.queue().now());
     }
 
+    /** A broker that had the records of this transaction returns. */
+    void returned(int broker, TransactionScan.Span span) {
+        if (span.aborted()) {
+            missed.put(broker, span);
+        }
+    }
+
     /** A reader has received an aborted transaction with the offsets [from, to). */
     void abortedListed(int broker, TransactionScan.Span span, long from, long to) {
         reachedIf(span.first() < from && to <= span.marker, Situation.TX17_ANSWER_LIES_INSIDE_ABORTED_TRANSACTION);
         reachedIf(span.endedAt < indexLostAt.getOrDefault(broker, -1L), Situation.TX17_ABORTED_LIST_AFTER_LOST_INDEX);
+        reachedIf(missed.get(broker) == span, Situation.TX23_RETURNED_REPLICA_LISTS_THE_ABORT);
     }
 }

@@ -17,6 +17,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Carries out each {@link Plot}. Most wait for their moment in some transaction; the exact times stay random. */
 final class TransactionPlots {
     private static final long SECOND = 1_000_000;
+    private static final long ABSENCE = 8 * SECOND;
 
     private final Simulation sim;
     private final TransactionalWork work;
@@ -24,6 +25,9 @@ final class TransactionPlots {
 
     /** The plots that wait for their moment. Each waits only once, or they would all strike at the same time. */
     private final Set<Plot> waiting = EnumSet.noneOf(Plot.class);
+
+    /** The number of brokers that {@link Plot#ROLL} has stopped. */
+    private int rolled;
 
     TransactionPlots(Simulation sim, TransactionalWork work, Chance chance) {
         this.sim = sim;
@@ -83,6 +87,8 @@ final class TransactionPlots {
             case COORDINATOR_RESTARTS -> stop(work.coordinatorOf(any.id).leader());
             case LOST_MARKER -> lostMarker();
             case RIVAL -> any.plan(Course.RIVAL);
+            case ROLL -> roll();
+            case ABSENT_REPLICA -> absentReplica();
         }
     }
 
@@ -227,6 +233,44 @@ final class TransactionPlots {
                         }
                     }));
         });
+    }
+
+    /** Stops the next broker once all replicas are in sync again. */
+    private void roll() {
+        if (!allInSync()) {
+            return;
+        }
+        if (rolled == sim.profile().brokers()) {
+            work.situations().reached(Situation.TX21_ALL_BROKERS_HAVE_RESTARTED);
+        } else {
+            stop(++rolled);
+        }
+    }
+
+    private void absentReplica() {
+        work.applications().forEach(application -> application.plan(Course.ABORT));
+        PartitionState partition = sim.topic().partition(0);
+        Predicate<Cue> aborts = cue -> !cue.transaction().asked && writesTo(cue, partition) && allInSync();
+        at(Plot.ABSENT_REPLICA, Moment.END_ARRIVES, aborts, cue -> {
+            int leader = sim.controllers().newest().partition(partition.id()).leader();
+            partition.replicas().stream()
+                    .filter(broker -> broker != leader && broker != cue.broker())
+                    .findFirst()
+                    .ifPresent(broker -> in(0, () -> {
+                        sim.machine(broker).crash(Machine.Crash.PROCESS);
+                        in(ABSENCE, () -> {
+                            work.situations().returned(broker, cue.transaction().spans.get(partition.id()));
+                            sim.machine(broker).start();
+                        });
+                    }));
+        });
+    }
+
+    private boolean allInSync() {
+        return IntStream.rangeClosed(1, sim.profile().brokers()).allMatch(broker -> sim.machine(broker).up())
+                && sim.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .allMatch(state -> state.isr().size() == state.replicas().size());
     }
 
     private static boolean writesTo(Cue cue, PartitionState partition) {

@@ -27,6 +27,7 @@ record TransactionProfile(
         List<Plot> plots) {
     private static final int MAX_TIMEOUT_MS = 8_000;
     private static final int ID_EXPIRATION_MS = 3_000;
+    private static final int CROWD = 200;
 
     static TransactionProfile of(Chance chance) {
         return new TransactionProfile(
@@ -38,16 +39,16 @@ record TransactionProfile(
                 chance.oneIn(3),
                 chance.oneIn(2) ? chance.between(8, 40) : 0,
                 chance.oneIn(2),
-                Stream.of(Plot.values()).filter(plot -> chance.oneIn(4)).toList());
+                Stream.of(Plot.values()).filter(plot -> plot.mixes() && chance.oneIn(4)).toList());
     }
 
     /** Returns a profile in which nothing goes wrong but this plot. */
     static TransactionProfile of(Plot plot) {
         return new TransactionProfile(
-                4,
-                2,
-                300_000,
-                plot == Plot.ABORTS,
+                plot == Plot.ROLL ? CROWD : 4,
+                plot == Plot.ROLL ? 4 : 2,
+                plot == Plot.ROLL ? 2_000_000 : 300_000,
+                plot == Plot.ABORTS || plot == Plot.ABSENT_REPLICA,
                 plot == Plot.VANISHING_PRODUCER,
                 plot == Plot.LAST_EPOCHS,
                 0,
@@ -58,6 +59,11 @@ record TransactionProfile(
     /** True if there is a topic with a single replica, which has no leader while its broker is down. */
     boolean singleReplica() {
         return plots.contains(Plot.NO_LEADER) || plots.contains(Plot.LOST_MARKER);
+    }
+
+    /** The longest pause before a retry. The waits of a crowd are measured, so it has the pause of the Java client. */
+    long backoffMicros() {
+        return applications == CROWD ? 100_000 : 400_000;
     }
 
     TransactionSettings settings() {

@@ -67,6 +67,15 @@ class TransactionSeedsTest {
                 .doesNotContain(Situation.TOLD_TO_WAIT);
     }
 
+    /** TX21. The second includes the elections, which a broker that stops in order asks for. */
+    @Test
+    void noneOf200ProducersWaitsForASecondInARoll() {
+        TransactionalWork work = holds(Plot.ROLL.firstSeed());
+
+        assertThat(work.situations().reached()).contains(Situation.TX21_TRANSACTION_OUTLIVES_COORDINATOR);
+        assertThat(work.longestWaitMicros()).isLessThan(1_000_000);
+    }
+
     private static TransactionalWork holds(long seed) {
         Simulation simulation = errors.watch(seed);
         Simulation.Outcome outcome = simulation.run(SimulationTest.LAST_EVENTS);

@@ -157,11 +157,13 @@ final class TransactionalProducer {
 
     private void write(List<Target> targets, Runnable then) {
         List<Errors> outcomes = new ArrayList<>();
+        long since = sim.queue().now();
         for (Target target : targets) {
             int count = course == Course.WIDE || chance.oneIn(4) ? chance.between(2, 3) : 1;
             writers.computeIfAbsent(
                             target, key -> new TransactionalWriter(sim, application.node, requests, key, chance))
                     .write(transaction, count, course == Course.IMPATIENT ? 1 : ATTEMPTS, error -> {
+                        sim.transactions().waitedSince(since);
                         checkCause(target, error);
                         outcomes.add(error);
                         if (outcomes.size() < targets.size()) {
@@ -221,6 +223,10 @@ final class TransactionalProducer {
 
     /** Repeats a request to the coordinator until it succeeds, or until this producer must end. */
     private void ask(AbstractRequest request, Consumer<AbstractResponse> then) {
+        ask(request, sim.queue().now(), then);
+    }
+
+    private void ask(AbstractRequest request, long since, Consumer<AbstractResponse> then) {
         if (sim.queue().now() < frozenUntil) {
             sim.queue().at(frozenUntil, () -> ask(request, then));
             return;
@@ -232,12 +238,13 @@ final class TransactionalProducer {
             Errors error = TransactionRequests.errorOf(response);
             sim.trace()
                     .note(request.apiKey().name, application.id, identity.id(), identity.epoch(), broker, error.name());
+            sim.transactions().waitedSince(since);
             application.contested |= response == null && identity.equals(Identity.NONE);
             if (error == Errors.NONE) {
                 then.accept(response);
             } else if (RETRIABLE.contains(error)) {
                 sim.transactions().situations().refused(error);
-                coordinator.retry(() -> ask(request, then));
+                coordinator.retry(() -> ask(request, since, then));
             } else if (error == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
                 // An earlier attempt may have added the partitions. A new epoch ends the transaction either way.
                 coordinator.retry(this::init);

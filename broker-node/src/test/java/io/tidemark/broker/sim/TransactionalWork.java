@@ -25,7 +25,7 @@ final class TransactionalWork {
     static final String SINGLE = "s";
 
     private static final int FIRST_NODE = 901;
-    private static final int FIRST_READER = 951;
+    private static final int FIRST_READER = 891;
 
     /** Producer ids that no controller allocates in a simulation. */
     private static final long PREPARED_IDS = 1_000_000;
@@ -40,6 +40,7 @@ final class TransactionalWork {
 
     private boolean coordinatorsRun;
     private boolean singleIsLeftAlone;
+    private long longestWaitMicros;
 
     TransactionalWork(Simulation sim, TransactionProfile profile, Chance chance) {
         this.sim = sim;
@@ -222,6 +223,15 @@ final class TransactionalWork {
 
     List<CommittedReader> readers() {
         return readers;
+    }
+
+    /** Notes that a step of a producer has ended, with all its retries. */
+    void waitedSince(long micros) {
+        longestWaitMicros = Math.max(longestWaitMicros, sim.queue().now() - micros);
+    }
+
+    long longestWaitMicros() {
+        return longestWaitMicros;
     }
 
     /** Returns the number of transactions with this outcome. */
