@@ -77,6 +77,9 @@ final class Streams implements Program {
                 "state.dir=" + work.resolve(name),
                 // Without a cache, each record of the input has its own sum in the output.
                 "statestore.cache.max.bytes=0",
+                // By default the producer keeps its records until just before the commit, and a kill rarely finds any.
+                "producer.linger.ms=0",
+                "commit.interval.ms=500",
                 // The tasks of a killed instance wait until its session has expired.
                 "session.timeout.ms=6000",
                 "heartbeat.interval.ms=1000");
