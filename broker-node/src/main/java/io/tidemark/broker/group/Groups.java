@@ -46,6 +46,9 @@ import org.slf4j.LoggerFactory;
  * the metadata.
  */
 public final class Groups implements AutoCloseable {
+    /** From this version of TxnOffsetCommit on, the coordinator adds its partition to the transaction (T5.1). */
+    public static final short NEW_CLIENT_VERSION = 5;
+
     private static final Logger LOG = LoggerFactory.getLogger(Groups.class);
     private static final long APPEND_PATIENCE_MS = 10_000;
 

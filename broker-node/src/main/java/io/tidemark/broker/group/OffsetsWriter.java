@@ -1,6 +1,7 @@
 package io.tidemark.broker.group;
 
 import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.log.EndMarker;
 import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.partition.MarkListener;
 import io.tidemark.broker.partition.PartitionHost;
@@ -24,8 +25,6 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -39,9 +38,6 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 final class OffsetsWriter implements PartitionWriter {
     /** From this version of TxnOffsetCommit on, clients know TRANSACTION_ABORTABLE. */
     private static final int ABORTABLE_VERSION = 4;
-
-    /** From this version on, they leave it to the coordinator to add its partition to their transaction (T5.1). */
-    private static final int NEW_CLIENT_VERSION = 5;
 
     private final int brokerId;
     private final OffsetsPartitions partitions;
@@ -169,11 +165,11 @@ final class OffsetsWriter implements PartitionWriter {
             CoordinatorBatch batch, MemoryRecords records, short transactionVersion, int epoch) {
         BatchHeader header = batch.header();
         if (header.isControl()) {
-            EndTransactionMarker content = EndTransactionMarker.deserialize(
-                    records.records().iterator().next());
+            EndMarker content =
+                    EndMarker.of(header, records.buffer(), records.buffer().position());
             Marker marker = new Marker(
                     new Producer(header.producerId(), header.producerEpoch()),
-                    content.controlType() == ControlRecordType.COMMIT,
+                    content.commit(),
                     content.coordinatorEpoch(),
                     transactionVersion >= Marker.NEW_CLIENT_VERSION,
                     Marker.NO_DECISION);
@@ -199,7 +195,7 @@ final class OffsetsWriter implements PartitionWriter {
             }
         };
         TransactionalWrite write =
-                new TransactionalWrite(transactionalId, apiVersion >= NEW_CLIENT_VERSION, Long.MAX_VALUE);
+                new TransactionalWrite(transactionalId, apiVersion >= Groups.NEW_CLIENT_VERSION, Long.MAX_VALUE);
         partitions.onLoop(
                 tp.partition(),
                 host -> host.transactions().register(new Producer(producerId, producerEpoch), write, then),

@@ -26,7 +26,6 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  */
 final class TxnOffsetCommitHandler implements ApiHandler {
     private static final short KNOWS_LOADING_VERSION = 2;
-    private static final short NEW_CLIENT_VERSION = 5;
 
     private final Supplier<ClusterImage> image;
     private final Groups groups;
@@ -81,7 +80,7 @@ final class TxnOffsetCommitHandler implements ApiHandler {
     /** T5.6. The epoch of a new client names its transaction. */
     private boolean isLate(Call call, TxnOffsetCommitRequestData request) {
         Producer producer = new Producer(request.producerId(), request.producerEpoch());
-        return call.body().version() < NEW_CLIENT_VERSION
+        return call.body().version() < Groups.NEW_CLIENT_VERSION
                 && groups.isLateOffsetCommit(request.groupId(), producer, call.connectionId());
     }
 
