@@ -364,7 +364,8 @@ for ((round = 1; round <= rounds; round++)); do
     session "$round" "$target" roll
   done
   for target in "${targets[@]}"; do
-    session "$round" "$target" tx-latency tx-producers tx-load tx-read tx-coordinator
+    session "$round" "$target" tx-latency tx-producers tx-load tx-read
+    session "$round" "$target" tx-coordinator
   done
 done
 for target in "${targets[@]}"; do
