@@ -149,19 +149,23 @@ public final class ProducerStates {
      *
      * @param logStart must be durable: a deleted record that came back would count as committed
      * @param end the end offset of all batches that were appended
+     * @return true if a transaction was closed
      */
-    public void closeDeletedTransactions(long logStart, long end) {
+    public boolean closeDeletedTransactions(long logStart, long end) {
         if (unstable.oldestOpen() >= logStart) {
-            return;
+            return false;
         }
+        boolean closed = false;
         for (Long id : unstable.openBelow(logStart)) {
             ProducerState state = byId.get(id);
             if (state.endsBelow(logStart)) {
                 byId.put(id, state.withoutTransaction());
                 // It has held the last stable offset in place of later ones, whose markers may not be replicated yet.
                 unstable.ended(state.openTransactionStart(), end - 1);
+                closed = true;
             }
         }
+        return closed;
     }
 
     UnstableTransactions unstable() {

@@ -5,6 +5,7 @@ import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.log.LogStartStore;
 import io.tidemark.broker.log.SegmentLog;
 import io.tidemark.broker.replica.Effect;
+import io.tidemark.broker.replica.Replica;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.traffic.Counted;
 import io.tidemark.broker.work.WorkOrder;
@@ -122,9 +123,18 @@ public final class Turn implements WorkOrder.Owner {
     @Override
     public void ended() {
         if (!work.paused() && !work.stopped() && partition.takeTold()) {
-            SegmentLog log = partition.log();
-            log.producers().closeDeletedTransactions(partition.replica().storedLogStart(), log.stagedEndOffset());
+            closeDeletedTransactions();
             tick.schedule();
+        }
+    }
+
+    /** T3.18. A leader need not do this: it asks the coordinator about each transaction that is open in its log. */
+    private void closeDeletedTransactions() {
+        Replica replica = partition.replica();
+        SegmentLog log = partition.log();
+        if (!replica.leads()
+                && log.producers().closeDeletedTransactions(replica.storedLogStart(), log.stagedEndOffset())) {
+            tellLater(new ReplicaEvent.TransactionsRebuilt());
         }
     }
 

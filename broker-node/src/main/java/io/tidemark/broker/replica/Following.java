@@ -257,6 +257,7 @@ final class Following {
             log.logStart(leaderStart);
             effects.add(new Effect.RaiseLogStart(leaderStart));
             effects.add(new Effect.StoreLogStart(leaderStart));
+            watchers.startMoved(effects);
         }
         leaderMark = -1;
         leaderStart = -1;

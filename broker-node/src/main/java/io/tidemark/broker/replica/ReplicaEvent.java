@@ -131,7 +131,7 @@ public sealed interface ReplicaEvent {
     /** All ranges of the log that are known to be damaged (R6.40). */
     record RecordsDamaged(List<OffsetRange> ranges) implements ReplicaEvent {}
 
-    /** The log has derived its transactions from the batches again, which may have moved the last stable offset. */
+    /** The log has derived its transactions again or closed deleted ones, which may move the last stable offset. */
     record TransactionsRebuilt() implements ReplicaEvent {}
 
     /** The repair that an effect has started is over, with or without success. */

@@ -40,11 +40,12 @@ final class Watchers {
         }
     }
 
-    /** The log start moved: followers must learn the new value. */
+    /**
+     * The log start moved: followers must learn the new value. A read_committed consumer may wait below it, or at a
+     * last stable offset that has moved with it (T3.9).
+     */
     void startMoved(Effects effects) {
-        if (followers.length > 0) {
-            effects.add(new Effect.Notify(followers, false));
-        }
+        markMoved(effects);
     }
 
     /** This leader no longer serves clients: waiting consumers must read again to be refused. */

@@ -18,7 +18,7 @@ public final class Batches {
     /**
      * One batch of {@code count} records; record i has the timestamp {@code timestamp + i}, and its offset as value.
      */
-    static ByteBuffer batch(long base, int epoch, int count, long timestamp) {
+    public static ByteBuffer batch(long base, int epoch, int count, long timestamp) {
         return MemoryRecords.withRecords(base, Compression.NONE, epoch, records(base, count, timestamp))
                 .buffer();
     }

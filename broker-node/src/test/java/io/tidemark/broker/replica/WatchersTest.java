@@ -42,7 +42,7 @@ class WatchersTest {
         watchers.add(7, false);
         assertThat(told(Watchers::dataArrived)).containsExactly("[1, 2] data");
         assertThat(told(Watchers::markMoved)).containsExactly("[7] data", "[1, 2]");
-        assertThat(told(Watchers::startMoved)).containsExactly("[1, 2]");
+        assertThat(told(Watchers::startMoved)).containsExactly("[7] data", "[1, 2]");
         assertThat(told(Watchers::clientsTurnedAway)).containsExactly("[7] data");
         assertThat(told(Watchers::allChanged)).containsExactly("[7] data", "[1, 2] data");
     }

@@ -9,6 +9,7 @@ import io.tidemark.broker.coordinator.TransactionContext;
 import io.tidemark.broker.coordinator.Transactions;
 import io.tidemark.broker.health.BrokerMetrics;
 import io.tidemark.broker.log.Batches;
+import io.tidemark.broker.log.LogStartStore;
 import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.NoFetchers;
 import io.tidemark.broker.partition.PartitionHost;
@@ -151,10 +152,41 @@ class ReadCommittedTest extends HandDrivenBroker {
     @Test
     void stableOffsetIsNotBelowTheLogStart() {
         replicate("data", "data", "data");
-        following.heard(
-                new ReplicaEvent.FetchAnswered(1, 3, ErrorCode.NONE, EpochAndOffset.UNDEFINED, 3, 2, List.of()));
-        settle();
+        leaderStartsAt(2);
         assertThat(words(read(2, 0))).isEqualTo("nothing, stable 2 of 3, aborted []");
+    }
+
+    /** T3.9: no record arrives, so only the log start offset can end the wait. */
+    @Test
+    void waitingFetchLearnsThatItsOffsetIsDeleted() {
+        replicate("data", "data");
+        FakeCall waiting = read(0, FOR_EVER_MS);
+
+        leaderStartsAt(1);
+
+        assertThat(row(waiting).errorCode()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
+    }
+
+    /** T3.18, TX24: the leader may not know the transaction, and then sends no marker. */
+    @Test
+    void followerServesTheRecordsBehindADeletedTransactionOnceItsLogStartIsDurable() {
+        replicate("data", "plain");
+        leaderStartsAt(1);
+        FakeCall waiting = read(1, FOR_EVER_MS);
+        assertThat(waiting.answer).isNotDone();
+
+        nowMs += LogStartStore.GATHER_MS;
+        settle();
+        settle();
+
+        assertThat(words(waiting)).isEqualTo("records, stable 2 of 2, aborted []");
+    }
+
+    private void leaderStartsAt(long logStart) {
+        long end = sent.size();
+        following.heard(new ReplicaEvent.FetchAnswered(
+                1, end, ErrorCode.NONE, EpochAndOffset.UNDEFINED, end, logStart, List.of()));
+        settle();
     }
 
     /** T3.15, T3.17, TX17. After a truncation only the index has the older aborted transactions. */
@@ -258,9 +290,11 @@ class ReadCommittedTest extends HandDrivenBroker {
     private void append(String batch, long highWatermark) {
         int offset = sent.size();
         sent.add(
-                batch.equals("data")
-                        ? Batches.transactional(offset, 0, 1, PRODUCER, 0, offset)
-                        : Batches.marker(offset, 0, PRODUCER, 0, batch.equals("commit"), 5));
+                switch (batch) {
+                    case "data" -> Batches.transactional(offset, 0, 1, PRODUCER, 0, offset);
+                    case "plain" -> Batches.batch(offset, 0, 1, offset);
+                    default -> Batches.marker(offset, 0, PRODUCER, 0, batch.equals("commit"), 5);
+                });
         answer(sent.get(offset), EpochAndOffset.UNDEFINED, highWatermark);
     }
 
