@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -150,6 +151,15 @@ class TransactionRequestsTest {
                 .containsExactly(Errors.INVALID_PRODUCER_ID_MAPPING);
         assertThat(errors(leader, produce(null, producer, 0, NEW_PRODUCE)))
                 .containsExactly(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    }
+
+    /** An answer for each repetition would take the loop quadratic time. */
+    @Test
+    void repeatedPartitionIsAnsweredOnce() throws IOException {
+        String[] topics = Collections.nCopies(1_000, TOPIC).toArray(String[]::new);
+
+        assertThat(coordinator.call(add("repeats", init("repeats"), 3, topics)).errorCounts())
+                .containsEntry(Errors.NONE, 1);
     }
 
     @ParameterizedTest

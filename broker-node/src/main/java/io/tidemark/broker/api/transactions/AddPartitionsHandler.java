@@ -17,6 +17,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -113,7 +114,8 @@ final class AddPartitionsHandler implements ApiHandler {
             TopicState topic = topicId == null ? image.topic(asked.name()) : image.topic(topicId);
             AddPartitionsToTxnTopicResult result = new AddPartitionsToTxnTopicResult().setName(asked.name());
             results.add(result);
-            for (int number : asked.partitions()) {
+            // The results are a hash table, which needs quadratic time for repeated keys.
+            for (int number : new LinkedHashSet<>(asked.partitions())) {
                 // A coordinator is the only writer of its log, so that log takes no marker.
                 PartitionState state =
                         topic == null || topic.name().equals(TransactionContext.TOPIC) ? null : topic.partition(number);
