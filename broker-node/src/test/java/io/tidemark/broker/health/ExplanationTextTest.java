@@ -2,9 +2,11 @@ package io.tidemark.broker.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.partition.LogScrub;
 import io.tidemark.broker.replica.Explanation;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.Absences;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Departures;
 import io.tidemark.model.metadata.Floor;
@@ -17,9 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("core")
 class ExplanationTextTest {
     /** A reassignment adds replica 4 in the place of 3. */
-    @Test
-    void replicaThatIsBeingAddedIsNotSaidToHaveLeft() {
-        PartitionState state = new PartitionState(
+    private final PartitionState state = new PartitionState(
                 new PartitionId(new TopicId(1, 2), 0),
                 List.of(1, 2, 4, 3),
                 List.of(1, 2),
@@ -34,18 +34,51 @@ class ExplanationTextTest {
                 Floor.NONE,
                 List.of(),
                 2);
+
+    private final Absences absences = new Departures(ZoneOffset.UTC).in(ClusterImage.EMPTY);
+
+    /** B24. */
+    @Test
+    void whyAndHealthSayWhichBrokerIsSlowSinceWhenAndByWhat() {
+        Explanation.Leadership leadership = new Explanation.Leadership(
+                0,
+                state.isr(),
+                true,
+                new Explanation.Mark(Explanation.Hold.NOTHING, Explanation.NEVER_MS, List.of()),
+                List.of(),
+                null,
+                null,
+                List.of(new Explanation.Slow(3, "it needed 120 ms", 7_000, 1_000, 5_000)));
+        Explanation why = new Explanation(1, state, 0, 500, 500, leadership, null, null);
+        Standing standing = new Standing(why, null, false, false, null, null, new LogScrub.Status(null, List.of(), 0, 0), null);
+        PartitionWarnings warnings = new PartitionWarnings(30_000);
+
+        warnings.leader("t-0", why);
+
+        String words = "broker 3 has been slow for 7.0 s: it needed 120 ms; it returns to the ISR after keeping up for";
+        assertThat(ExplanationText.of("t-0", 1, standing, absences)).contains(words);
+        assertThat(warnings.kinds().stream().flatMap(List::stream))
+                .singleElement()
+                .asString()
+                .startsWith("t-0: " + words);
+        assertThat(ExplanationJson.of("t", 0, 1, standing, absences).toString())
+                .contains("reason=it needed 120 ms", "ageMs=7000");
+    }
+
+    @Test
+    void replicaThatIsBeingAddedIsNotSaidToHaveLeft() {
         assertThat(follower(state, 4))
                 .startsWith("replica 4: being added, not in the ISR yet: it has not reached the high watermark 500");
         assertThat(follower(state, 3))
                 .startsWith("replica 3: not in the ISR, it has not reached the high watermark 500");
     }
 
-    private static String follower(PartitionState state, int broker) {
+    private String follower(PartitionState state, int broker) {
         Explanation.Follower follower = new Explanation.Follower(
                 broker, false, false, 100, -1, 20, Explanation.Absence.BELOW_MARK, Long.MAX_VALUE, 0);
         return ExplanationText.follower(
                 new Explanation(1, state, 0, 500, 500, null, null, null),
                 follower,
-                new Departures(ZoneOffset.UTC).in(ClusterImage.EMPTY));
+                absences);
     }
 }
