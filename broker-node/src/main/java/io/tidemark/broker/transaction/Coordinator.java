@@ -46,7 +46,8 @@ public final class Coordinator {
      * @param records the last record of each id that does not rest, without tombstones
      * @param logEnd the log end offset
      */
-    public record Loaded(int epoch, long newestConnection, Collection<StateRecord> records, RestingIds resting, long logEnd) {}
+    public record Loaded(
+            int epoch, long newestConnection, Collection<StateRecord> records, RestingIds resting, long logEnd) {}
 
     private final TransactionSettings settings;
     private final int epoch;

@@ -20,20 +20,20 @@ import org.junit.jupiter.api.Test;
 class ExplanationTextTest {
     /** A reassignment adds replica 4 in the place of 3. */
     private final PartitionState state = new PartitionState(
-                new PartitionId(new TopicId(1, 2), 0),
-                List.of(1, 2, 4, 3),
-                List.of(1, 2),
-                List.of(),
-                List.of(),
-                1,
-                0,
-                1,
-                false,
-                List.of(4),
-                List.of(3),
-                Floor.NONE,
-                List.of(),
-                2);
+            new PartitionId(new TopicId(1, 2), 0),
+            List.of(1, 2, 4, 3),
+            List.of(1, 2),
+            List.of(),
+            List.of(),
+            1,
+            0,
+            1,
+            false,
+            List.of(4),
+            List.of(3),
+            Floor.NONE,
+            List.of(),
+            2);
 
     private final Absences absences = new Departures(ZoneOffset.UTC).in(ClusterImage.EMPTY);
 
@@ -50,7 +50,8 @@ class ExplanationTextTest {
                 null,
                 List.of(new Explanation.Slow(3, "it needed 120 ms", 7_000, 1_000, 5_000)));
         Explanation why = new Explanation(1, state, 0, 500, 500, leadership, null, null);
-        Standing standing = new Standing(why, null, false, false, null, null, new LogScrub.Status(null, List.of(), 0, 0), null);
+        Standing standing =
+                new Standing(why, null, false, false, null, null, new LogScrub.Status(null, List.of(), 0, 0), null);
         PartitionWarnings warnings = new PartitionWarnings(30_000);
 
         warnings.leader("t-0", why);
@@ -76,9 +77,6 @@ class ExplanationTextTest {
     private String follower(PartitionState state, int broker) {
         Explanation.Follower follower = new Explanation.Follower(
                 broker, false, false, 100, -1, 20, Explanation.Absence.BELOW_MARK, Long.MAX_VALUE, 0);
-        return ExplanationText.follower(
-                new Explanation(1, state, 0, 500, 500, null, null, null),
-                follower,
-                absences);
+        return ExplanationText.follower(new Explanation(1, state, 0, 500, 500, null, null, null), follower, absences);
     }
 }

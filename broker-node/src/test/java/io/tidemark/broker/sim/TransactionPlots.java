@@ -259,7 +259,8 @@ final class TransactionPlots {
                     .ifPresent(broker -> in(0, () -> {
                         sim.machine(broker).crash(Machine.Crash.PROCESS);
                         in(ABSENCE, () -> {
-                            work.situations().returned(broker, cue.transaction().spans.get(partition.id()));
+                            work.situations()
+                                    .returned(broker, cue.transaction().spans.get(partition.id()));
                             sim.machine(broker).start();
                         });
                     }));
@@ -267,10 +268,12 @@ final class TransactionPlots {
     }
 
     private boolean allInSync() {
-        return IntStream.rangeClosed(1, sim.profile().brokers()).allMatch(broker -> sim.machine(broker).up())
+        return IntStream.rangeClosed(1, sim.profile().brokers())
+                        .allMatch(broker -> sim.machine(broker).up())
                 && sim.topics().stream()
                         .flatMap(topic -> topic.partitions().stream())
-                        .allMatch(state -> state.isr().size() == state.replicas().size());
+                        .allMatch(
+                                state -> state.isr().size() == state.replicas().size());
     }
 
     private static boolean writesTo(Cue cue, PartitionState partition) {

@@ -39,7 +39,9 @@ record TransactionProfile(
                 chance.oneIn(3),
                 chance.oneIn(2) ? chance.between(8, 40) : 0,
                 chance.oneIn(2),
-                Stream.of(Plot.values()).filter(plot -> plot.mixes() && chance.oneIn(4)).toList());
+                Stream.of(Plot.values())
+                        .filter(plot -> plot.mixes() && chance.oneIn(4))
+                        .toList());
     }
 
     /** Returns a profile in which nothing goes wrong but this plot. */

@@ -63,7 +63,8 @@ final class DrivenCoordinator {
         last.values().removeIf(record -> record.transaction() == null);
         core = new Coordinator(
                 TransactionSettings.DEFAULTS,
-                new Coordinator.Loaded(++coordinatorEpoch, newestConnection, last.values(), RestingIds.NONE, log.size()),
+                new Coordinator.Loaded(
+                        ++coordinatorEpoch, newestConnection, last.values(), RestingIds.NONE, log.size()),
                 new MonoTime(nowMs),
                 new WallTime(wallMs));
         writable(writable);

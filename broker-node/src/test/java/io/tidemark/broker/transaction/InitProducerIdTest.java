@@ -7,7 +7,6 @@ import static io.tidemark.broker.transaction.Samples.COMMIT;
 import static io.tidemark.broker.transaction.Samples.ID;
 import static io.tidemark.broker.transaction.Samples.NEW;
 import static io.tidemark.broker.transaction.Samples.OLD;
-import static io.tidemark.broker.transaction.Samples.PID;
 import static io.tidemark.broker.transaction.Samples.TIMEOUT_MS;
 import static io.tidemark.broker.transaction.Samples.add;
 import static io.tidemark.broker.transaction.Samples.end;

@@ -52,7 +52,8 @@ final class CoordinatorNode extends LogNode {
         }
         core = new Coordinator(
                 TransactionSettings.DEFAULTS,
-                new Coordinator.Loaded(origin.epoch(), origin.newestConnection(), List.of(last), RestingIds.NONE, log.size()),
+                new Coordinator.Loaded(
+                        origin.epoch(), origin.newestConnection(), List.of(last), RestingIds.NONE, log.size()),
                 new MonoTime(0),
                 WALL);
     }

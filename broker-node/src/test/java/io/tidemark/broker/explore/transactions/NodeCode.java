@@ -16,8 +16,18 @@ import java.util.Set;
  */
 final class NodeCode {
     /** Fields that are shared, last only for one step, are text for people, or only time a retry. */
-    private static final Set<String> LEFT_OUT =
-            Set.of("calls", "settings", "outputs", "effects", "nowMs", "wallMs", "lastError", "pauseMs", "earliestMs", "loadedMs", "loadedWallMs");
+    private static final Set<String> LEFT_OUT = Set.of(
+            "calls",
+            "settings",
+            "outputs",
+            "effects",
+            "nowMs",
+            "wallMs",
+            "lastError",
+            "pauseMs",
+            "earliestMs",
+            "loadedMs",
+            "loadedWallMs");
 
     /** The ends of pauses. Only their presence counts, because a tick ends all pauses. */
     private static final Set<String> PAUSES = Set.of("retryAtMs", "askAgainMs");
