@@ -1,6 +1,7 @@
 package io.tidemark.broker.compaction;
 
 import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.log.RecordCursor;
 import io.tidemark.model.Check;
 import java.io.IOException;
 import java.io.OutputStream;

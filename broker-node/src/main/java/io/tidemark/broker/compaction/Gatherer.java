@@ -2,6 +2,7 @@ package io.tidemark.broker.compaction;
 
 import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.log.NewSegment;
+import io.tidemark.broker.log.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -1,5 +1,6 @@
 package io.tidemark.broker.compaction;
 
+import io.tidemark.broker.log.RecordCursor;
 import java.util.BitSet;
 import java.util.random.RandomGenerator;
 

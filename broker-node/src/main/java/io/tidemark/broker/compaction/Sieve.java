@@ -4,6 +4,7 @@ import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.log.BatchReader;
 import io.tidemark.broker.log.EndMarker;
 import io.tidemark.broker.log.ProducerStates;
+import io.tidemark.broker.log.RecordCursor;
 import io.tidemark.broker.log.SealedLog;
 import io.tidemark.broker.log.SealedSegment;
 import java.io.IOException;

@@ -74,8 +74,8 @@ final class LastValues {
         page(entry)
                 .putLong(at + OFFSET, offset)
                 .putLong(at + TIMESTAMP, timestampMs)
-                .putInt(at + VALUE_SIZE, value.remaining())
-                .put(at + HEADER + key.remaining(), value, value.position(), value.remaining());
+                .putInt(at + VALUE_SIZE, value.remaining());
+        copy(value, page(entry), at + HEADER + key.remaining());
         if (usedSlots > slots.length / 2) {
             grow();
         }
@@ -135,11 +135,13 @@ final class LastValues {
             pages.add(page);
         }
         int at = page.position();
-        page.putInt(at + KEY_SIZE, key.remaining())
-                .putInt(at + ROOM, room)
-                .put(at + HEADER, key, key.position(), key.remaining())
-                .position(at + bytes);
+        page.putInt(at + KEY_SIZE, key.remaining()).putInt(at + ROOM, room).position(at + bytes);
+        copy(key, page, at + HEADER);
         return (pages.size() - 1) << POSITION_BITS | at;
+    }
+
+    private static void copy(ByteBuffer source, ByteBuffer page, int at) {
+        System.arraycopy(source.array(), source.arrayOffset() + source.position(), page.array(), at, source.remaining());
     }
 
     private int hash(ByteBuffer key) {

@@ -1,12 +1,12 @@
 package io.tidemark.broker.coordinator;
 
+import io.tidemark.broker.log.RecordCursor;
 import io.tidemark.broker.transaction.RestingIds;
 import io.tidemark.broker.transaction.StateRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.kafka.common.record.internal.Record;
 
 /** Keeps the last state record of each transactional id as it was read, and decodes it when it is needed. */
 final class LoadedIds implements RestingIds {
@@ -17,13 +17,13 @@ final class LoadedIds implements RestingIds {
     }
 
     /** Applies the next record of the log. Returns false if its type of key is unknown, and throws if its value is. */
-    boolean apply(Record record) {
-        ByteBuffer key = record.key();
+    boolean apply(RecordCursor record) {
+        ByteBuffer key = ByteBuffer.wrap(record.bytes(), record.keyAt(), Math.max(0, record.keyLength()));
         if (!StateCodec.isKnownKey(key)) {
             return false;
         }
-        if (record.hasValue()) {
-            ByteBuffer value = record.value();
+        if (!record.isTombstone()) {
+            ByteBuffer value = ByteBuffer.wrap(record.bytes(), record.valueAt(), record.valueLength());
             StateCodec.stateOf(value);
             values.put(key, value, record.offset(), record.timestamp());
         } else {

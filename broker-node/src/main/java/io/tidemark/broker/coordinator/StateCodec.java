@@ -114,7 +114,7 @@ final class StateCodec {
 
     /** False for a key of another type, whose record is skipped (T2.22). Does not change the buffer. */
     static boolean isKnownKey(ByteBuffer key) {
-        return key != null && key.remaining() >= Short.BYTES && key.getShort(key.position()) == KEY_TYPE;
+        return key.remaining() >= Short.BYTES && key.getShort(key.position()) == KEY_TYPE;
     }
 
     /** Returns the state without decoding the value or changing the buffer. Throws {@link UnknownValueException}. */

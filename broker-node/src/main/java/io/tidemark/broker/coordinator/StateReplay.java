@@ -1,14 +1,14 @@
 package io.tidemark.broker.coordinator;
 
 import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.log.RecordCursor;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
 
 /** Folds the batches of a partition of {@code __transaction_state} into the last record of each id. Not thread-safe. */
 final class StateReplay {
     private final LoadedIds ids = new LoadedIds();
+    private final RecordCursor cursor = new RecordCursor();
     private long next;
     private long skipped;
 
@@ -30,22 +30,22 @@ final class StateReplay {
      * Replays whole batches, from the one that contains {@link #next} on. Returns false at a damaged batch. Throws a
      * RuntimeException at a record that cannot be understood.
      */
-    boolean replay(ByteBuffer batches, long logStart) {
+    boolean replay(ByteBuffer batches, long logStart) throws IOException {
         next = Math.max(next, logStart);
         for (int at = 0; at < batches.limit(); ) {
             int size = BatchHeader.sizeIfWhole(batches, at, next);
             if (size < 0) {
                 return false;
             }
-            MutableRecordBatch batch = MemoryRecords.readableRecords(batches.slice(at, size))
-                    .batches()
-                    .iterator()
-                    .next();
-            for (Record record : batch) {
+            BatchHeader batch = BatchHeader.read(batches, at);
+            if (!cursor.open(batch, batches, at)) {
+                throw new IllegalStateException("its batch is too large to be unpacked");
+            }
+            while (cursor.next()) {
                 // Since the last read, compaction may have gathered replayed records with later ones.
-                if (record.offset() >= next) {
-                    next = record.offset();
-                    skipped += ids.apply(record) ? 0 : 1;
+                if (cursor.offset() >= next) {
+                    next = cursor.offset();
+                    skipped += ids.apply(cursor) ? 0 : 1;
                 }
             }
             next = batch.nextOffset();

@@ -8,7 +8,6 @@ public record EndMarker(boolean commit, int coordinatorEpoch) {
     /** A marker lies within this many bytes from the start of its batch, whatever its varints. */
     static final int MOST_BYTES = BatchHeader.SIZE + 48;
 
-    private static final int CODEC_BITS = 0x07;
     private static final short ABORT = 0;
     private static final short COMMIT = 1;
 
@@ -17,7 +16,7 @@ public record EndMarker(boolean commit, int coordinatorEpoch) {
      * batch that is empty or of another type.
      */
     public static EndMarker of(BatchHeader header, ByteBuffer buffer, int at) {
-        if (!header.isControl() || header.count() == 0 || (header.attributes() & CODEC_BITS) != 0) {
+        if (!header.isControl() || header.count() == 0 || (header.attributes() & RecordCursor.CODEC_BITS) != 0) {
             return null;
         }
         ByteBuffer in = buffer.slice(at, Math.min(header.sizeInBytes(), buffer.limit() - at));

@@ -18,6 +18,7 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -84,7 +85,7 @@ class StateReplayTest {
 
     @ParameterizedTest
     @EnumSource(TransactionState.class)
-    void t2_21_everyFieldComesBack(TransactionState state) {
+    void t2_21_everyFieldComesBack(TransactionState state) throws IOException {
         List<StateRecord> records = List.of(
                 new StateRecord(0, "plain", transaction(state, Producer.NONE, Transaction.NO_ID)),
                 new StateRecord(1, "retry", transaction(state, new Producer(7, (short) 2), 57)),
@@ -117,7 +118,7 @@ class StateReplayTest {
     }
 
     @Test
-    void lastRecordOfAnIdCountsAndATombstoneRemovesIt() {
+    void lastRecordOfAnIdCountsAndATombstoneRemovesIt() throws IOException {
         StateRecord last = new StateRecord(7, "kept", transaction(TransactionState.EMPTY, Producer.NONE, -1));
 
         replay.replay(
@@ -133,7 +134,7 @@ class StateReplayTest {
     }
 
     /** The records of {@link #log} have the timestamp 1. */
-    private Coordinator load(long wallMs, StateRecord... records) {
+    private Coordinator load(long wallMs, StateRecord... records) throws IOException {
         replay.replay(log(List.of(records)), 0);
         Coordinator coordinator = new Coordinator(
                 TransactionSettings.DEFAULTS,
@@ -156,7 +157,7 @@ class StateReplayTest {
     }
 
     @Test
-    void t2_23_restingIdIsKnownOnceBeforeAndAfterItsFirstUse() {
+    void t2_23_restingIdIsKnownOnceBeforeAndAfterItsFirstUse() throws IOException {
         Coordinator coordinator = load(1, new StateRecord(0, "open", OPEN), new StateRecord(1, "idle", IDLE));
 
         assertThat(idsOf(coordinator::forEachActive)).containsExactly("open");
@@ -169,7 +170,7 @@ class StateReplayTest {
     /** T2.18, T2.19: the time before the load counts by the wall clock, and the time after it does not. */
     @ParameterizedTest
     @CsvSource({"0, 167, true", "0, 168, false", "100, 67, true", "100, 68, false", "-100, 168, false"})
-    void restingIdExpiresAfterAWeek(long hoursBeforeLoad, long hoursAfterLoad, boolean known) {
+    void restingIdExpiresAfterAWeek(long hoursBeforeLoad, long hoursAfterLoad, boolean known) throws IOException {
         Coordinator coordinator = load(1 + HOURS.toMillis(hoursBeforeLoad), new StateRecord(0, "idle", IDLE));
 
         step(coordinator, HOURS.toMillis(hoursAfterLoad), new CoordinatorEvent.Tick());
@@ -179,7 +180,7 @@ class StateReplayTest {
     }
 
     @Test
-    void manyRecordsOfOneTurnAreSplitIntoBatches() {
+    void manyRecordsOfOneTurnAreSplitIntoBatches() throws IOException {
         List<StateRecord> records = IntStream.range(0, 10_000)
                 .mapToObj(number -> new StateRecord(number, "id-" + number, OPEN))
                 .toList();
@@ -192,7 +193,7 @@ class StateReplayTest {
     }
 
     @Test
-    void damagedBatchIsNotReplayed() {
+    void damagedBatchIsNotReplayed() throws IOException {
         ByteBuffer log = log(List.of(new StateRecord(0, "id", OPEN)));
         log.put(log.limit() - 5, (byte) ~log.get(log.limit() - 5));
 
@@ -202,7 +203,7 @@ class StateReplayTest {
     }
 
     @Test
-    void t2_22_unknownKeyIsSkipped() {
+    void t2_22_unknownKeyIsSkipped() throws IOException {
         assertThat(replay.replay(foreign(new byte[] {0, 9, 1}, new byte[] {1}), 0))
                 .isTrue();
 

@@ -1,6 +1,5 @@
-package io.tidemark.broker.compaction;
+package io.tidemark.broker.log;
 
-import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.model.Check;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,8 +10,8 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Walks over the records of one batch after the other, without an object for each record. Not thread-safe. */
-final class RecordCursor {
-    static final int CODEC_BITS = 0x07;
+public final class RecordCursor {
+    public static final int CODEC_BITS = 0x07;
 
     /** A batch that unpacks to more is not read, so that memory stays bounded. */
     private static final int MOST_UNPACKED = 32 << 20;
@@ -30,13 +29,14 @@ final class RecordCursor {
     private int contentAt;
     private int keyAt;
     private int keyLength;
-    private boolean tombstone;
+    private int valueAt;
+    private int valueLength;
 
     /**
      * Moves before the first record of the batch that a buffer on the heap has at {@code batchAt}. Returns false if the
      * records are too large to be unpacked.
      */
-    boolean open(BatchHeader batch, ByteBuffer buffer, int batchAt) throws IOException {
+    public boolean open(BatchHeader batch, ByteBuffer buffer, int batchAt) throws IOException {
         header = batch;
         bytes = buffer.array();
         first = buffer.arrayOffset() + batchAt + BatchHeader.SIZE;
@@ -46,7 +46,7 @@ final class RecordCursor {
         return readable;
     }
 
-    static Compression codec(int attributes) {
+    public static Compression codec(int attributes) {
         return Compression.of(CompressionType.forId(attributes & CODEC_BITS)).build();
     }
 
@@ -69,13 +69,13 @@ final class RecordCursor {
     }
 
     /** Moves before the first record again. */
-    void rewind() {
+    public void rewind() {
         end = first;
         offset = header.baseOffset() - 1;
     }
 
     /** Moves to the next record; returns false behind the last one. */
-    boolean next() {
+    public boolean next() {
         if (end == limit) {
             return false;
         }
@@ -93,7 +93,8 @@ final class RecordCursor {
         keyLength = (int) varint();
         keyAt = at;
         at += Math.max(0, keyLength);
-        tombstone = varint() < 0;
+        valueLength = (int) varint();
+        valueAt = at;
         return true;
     }
 
@@ -109,40 +110,49 @@ final class RecordCursor {
         return (zigzag >>> 1) ^ -(zigzag & 1);
     }
 
-    long offset() {
+    public long offset() {
         return offset;
     }
 
     /** The timestamp that the producer gave, ms. */
-    long timestamp() {
+    public long timestamp() {
         return timestamp;
     }
 
     /** True if the record has no value. */
-    boolean isTombstone() {
-        return tombstone;
+    public boolean isTombstone() {
+        return valueLength < 0;
     }
 
     /** The array to which the indexes refer. */
-    byte[] bytes() {
+    public byte[] bytes() {
         return bytes;
     }
 
-    int keyAt() {
+    public int keyAt() {
         return keyAt;
     }
 
     /** Negative if the record has no key. */
-    int keyLength() {
+    public int keyLength() {
         return keyLength;
     }
 
+    public int valueAt() {
+        return valueAt;
+    }
+
+    /** Negative for a tombstone. */
+    public int valueLength() {
+        return valueLength;
+    }
+
     /** The index of key, value and headers, which are the same bytes in any batch. */
-    int contentAt() {
+    public int contentAt() {
         return contentAt;
     }
 
-    int contentLength() {
+    public int contentLength() {
         return end - contentAt;
     }
 }
