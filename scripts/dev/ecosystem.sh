@@ -100,7 +100,7 @@ if runs flink; then compile "$HERE/flink" "$work/flink-classes"; fi
 "${cluster[@]}" up >>"$keep/up.log"
 bootstrap=$("${cluster[@]}" bootstrap)
 
-# MirrorMaker copies to a second cluster, of one node.
+# MirrorMaker copies from a second cluster, of one node.
 port=$((20000 + RANDOM % 9000))
 if runs mirror; then
   "$ROOT/scripts/tidemark.sh" standalone --data "$work/other" --port "$port" >"$keep/other.log" 2>&1 &
@@ -154,8 +154,8 @@ A killed broker is started again when another one has taken over.
 | Spring Kafka | none | a leader is killed, the group coordinator paused | the listener throws; a restart |
 | Spring Kafka, transactions | a `KafkaTransactionManager` in the container | the transaction coordinator is killed | the listener throws after it has written |
 | Kafka Streams | `processing.guarantee=exactly_once_v2` | a leader, a transaction coordinator and the group coordinator are killed | one instance shuts down, the other one is killed in a transaction |
-| Kafka Connect | none | a leader is killed, the group coordinator paused | a restart |
-| MirrorMaker 2 | none | in the source, a leader is killed and the group coordinator paused | a restart |
+| Kafka Connect | `exactly.once.source.support=enabled`; for sinks `consumer.isolation.level=read_committed` | a leader and the transaction coordinator are killed, the group coordinator is paused | the worker is killed in a transaction; a restart |
+| MirrorMaker 2 | `target.exactly.once.source.support=enabled`, `dedicated.mode.enable.internal.rest=true`, `source.consumer.isolation.level=read_committed` | in the target, the transaction coordinator and a leader are killed; the source is a single node | MirrorMaker is killed in a transaction |
 | Flink | `DeliveryGuarantee.EXACTLY_ONCE`, and a `transaction.timeout.ms` of at most `transaction.max.timeout.ms` (15 minutes) | the coordinator of a checkpoint's open transaction and a leader are killed | the job fails twice and recovers from a checkpoint |
 
 When Flink recovers, it commits the transactions of its checkpoint again, with the old protocol. One that was already

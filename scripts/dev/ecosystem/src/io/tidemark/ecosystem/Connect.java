@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,9 +15,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.connect.cli.ConnectDistributed;
 
-/** A distributed Connect worker copies a growing file to a topic, and the topic to another file. */
+/**
+ * A distributed Connect worker copies a growing file to a topic exactly once, and the topic to another file at least
+ * once. The worker is killed in a transaction, and later restarted in order.
+ */
 final class Connect implements Program {
     private static final String TOPIC = "connect-work";
     private static final String GROUP = "connect-cluster";
@@ -29,36 +32,43 @@ final class Connect implements Program {
     @Override
     public void run(Cluster cluster, Path work, Results results) throws Exception {
         cluster.create(TOPIC, 3);
-        address = "http://127.0.0.1:" + freePort();
+        address = Worker.freeAddress();
         Path in = Files.createFile(work.resolve("in"));
         Path out = Files.createFile(work.resolve("out"));
         Path file = work.resolve("worker.properties");
         Arrivals arrivals = new Arrivals();
         try (BufferedWriter lines = Files.newBufferedWriter(in);
-                RandomAccessFile copied = new RandomAccessFile(out.toFile(), "r")) {
+                RandomAccessFile copied = new RandomAccessFile(out.toFile(), "r");
+                CommittedReader topic = new CommittedReader(cluster, TOPIC, Connect::number)) {
             Numbers numbers = new Numbers(0, (key, value) -> append(lines, key + " " + value));
-            long repeated;
             try (Worker worker = new Worker(ConnectDistributed.class, file, settings(cluster))) {
-                start("source", LineSource.class, "\"file\": \"" + in + "\", \"topic\": \"" + TOPIC + "\"");
+                start("source", LineSource.class, sourceSettings(in));
                 start("sink", LineSink.class, "\"file\": \"" + out + "\", \"topics\": \"" + TOPIC + "\"");
                 awaitCopied(copied, arrivals, 1);
                 cluster.killLeader(TOPIC);
                 cluster.pauseCoordinator(GROUP);
-                awaitCopied(copied, arrivals, arrivals.complete() + 100);
-                worker.stop();
-                read(copied, arrivals);
-                repeated = arrivals.repeated();
-                results.held(
-                        "every line of a file comes to a topic and from there to another file, in order",
-                        arrivals.told());
+                awaitCopied(copied, arrivals, numbers.sent());
+                worker.killInTransaction(cluster, TOPIC);
             }
             try (Worker worker = new Worker(ConnectDistributed.class, file, settings(cluster))) {
+                cluster.killTransactionCoordinator(GROUP + "-source");
+                awaitCopied(copied, arrivals, numbers.sent());
+                worker.stop();
+                read(copied, arrivals);
+            }
+            long repeated = arrivals.repeated();
+            long written;
+            try (Worker worker = new Worker(ConnectDistributed.class, file, settings(cluster))) {
                 awaitCopied(copied, arrivals, arrivals.complete() + 100);
-                long written = numbers.stop();
+                written = numbers.stop();
                 awaitCopied(copied, arrivals, written);
                 worker.stop();
                 read(copied, arrivals);
             }
+            results.held(
+                    "exactly-once source: every line of a file is in the topic once, over a kill of the worker",
+                    topic.verify(written));
+            results.held("a sink writes every committed record to another file, in order", arrivals.told());
             if (arrivals.repeated() != repeated) {
                 throw new IllegalStateException("lines came again after an orderly restart of the worker");
             }
@@ -66,10 +76,26 @@ final class Connect implements Program {
         }
     }
 
+    private static long number(ConsumerRecord<String, byte[]> record) {
+        return Long.parseLong(new String(record.value(), StandardCharsets.US_ASCII));
+    }
+
+    private static String sourceSettings(Path in) {
+        return """
+                "file": "%s", "topic": "%s", "exactly.once.support": "required", "transaction.boundary": "interval"
+                """.formatted(in, TOPIC);
+    }
+
     private List<String> settings(Cluster cluster) {
         return List.of(
                 "bootstrap.servers=" + cluster.bootstrap(),
                 "group.id=" + GROUP,
+                "exactly.once.source.support=enabled",
+                "consumer.isolation.level=read_committed",
+                // The tasks of a killed worker wait until its session has expired.
+                "session.timeout.ms=6000",
+                "heartbeat.interval.ms=1000",
+                "scheduled.rebalance.max.delay.ms=0",
                 "plugin.discovery=service_load",
                 "listeners=" + address,
                 "config.storage.topic=connect-configs",
@@ -81,12 +107,6 @@ final class Connect implements Program {
                 "offset.flush.interval.ms=1000",
                 "key.converter=org.apache.kafka.connect.storage.StringConverter",
                 "value.converter=org.apache.kafka.connect.storage.StringConverter");
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     private void start(String name, Class<?> connector, String settings) {

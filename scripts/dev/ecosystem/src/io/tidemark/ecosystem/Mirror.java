@@ -2,6 +2,7 @@ package io.tidemark.ecosystem;
 
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,71 +16,87 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.connect.mirror.MirrorMaker;
 
 /**
- * MirrorMaker 2 copies a topic to a second cluster, with the offsets of a consumer group. The group reads a part here and goes on
- * over there.
+ * MirrorMaker 2 copies a topic from a second cluster exactly once, with the offsets of a consumer group. The faults hit
+ * the target, which has the transactions. The group reads a part in the source and goes on in the copy.
  */
 final class Mirror implements Program {
     private static final String TOPIC = "mirror-work";
-    private static final String COPY = "here." + TOPIC;
+    private static final String COPY = "source." + TOPIC;
     private static final String GROUP = "mirror-group";
+    /** MirrorMaker's own group, and the prefix of its transactional ids. */
+    private static final String WORKERS = "source-mm2";
+
     private static final int PARTITIONS = 3;
 
-    private final String there;
+    private final String source;
 
-    /** @param there the brokers of the second cluster */
-    Mirror(String there) {
-        this.there = there;
+    /** @param source the brokers of the second cluster */
+    Mirror(String source) {
+        this.source = source;
     }
 
     @Override
     public void run(Cluster cluster, Path work, Results results) throws Exception {
-        cluster.create(TOPIC, PARTITIONS);
+        try (Cluster second = new Cluster(source, List.of())) {
+            second.create(TOPIC, PARTITIONS);
+        }
         Path file = work.resolve("mirror.properties");
-        Arrivals copied = new Arrivals();
+        List<String> settings = settings(cluster);
         Arrivals ofGroup = new Arrivals();
-        try (KafkaProducer<String, Long> producer = Numbers.producer(cluster);
-                var reader = consumer(there, "mirror-reader")) {
+        try (KafkaProducer<String, Long> producer = Numbers.producer(source);
+                Worker first = new Worker(MirrorMaker.class, file, settings)) {
             Numbers numbers = Numbers.to(TOPIC, producer);
-            reader.subscribe(List.of(COPY));
-            try (Worker worker = new Worker(MirrorMaker.class, file, settings(cluster))) {
-                await("the copy of the topic").atMost(Cluster.PATIENCE).until(() -> exists(COPY));
-                receive(reader, copied, 100);
-                readHere(cluster, ofGroup);
-                cluster.killLeader(TOPIC);
-                receive(reader, copied, copied.complete() + 100);
-                worker.stop();
-            }
-            try (Worker worker = new Worker(MirrorMaker.class, file, settings(cluster))) {
-                cluster.pauseCoordinator(GROUP);
-                long written = numbers.stop();
-                receive(reader, copied, written);
-                results.held(
-                        "every record of a topic is copied, in order, over a restart of MirrorMaker", copied.told());
-                long here = ofGroup.complete();
-                try (var consumer = consumer(there, GROUP)) {
-                    consumer.subscribe(List.of(COPY));
-                    receive(consumer, ofGroup, written);
+            await("the copy of the topic")
+                    .atMost(Cluster.PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> cluster.partitions(COPY).size() == PARTITIONS);
+            long written;
+            try (CommittedReader copy = new CommittedReader(cluster, COPY)) {
+                readInSource(cluster, ofGroup);
+                cluster.killTransactionCoordinator(WORKERS + "-MirrorSourceConnector");
+                copy.awaitAtLeast(numbers.sent());
+                first.killInTransaction(cluster, COPY);
+                try (Worker again = new Worker(MirrorMaker.class, file, settings)) {
+                    cluster.killLeader(COPY);
+                    written = numbers.stop();
+                    copy.awaitAtLeast(written);
+                    again.stop();
                 }
                 results.held(
-                        "a group goes on in the copy where it was, and misses nothing",
-                        String.format(
-                                "%,d records here, the rest there, %,d of them again",
-                                here * Numbers.KEYS, ofGroup.repeated()));
-                worker.stop();
+                        "exactly-once: every record of a topic is copied once, over a kill of MirrorMaker",
+                        copy.verify(written));
             }
+            long inSource = ofGroup.complete();
+            try (var consumer = consumer(cluster.bootstrap())) {
+                consumer.subscribe(List.of(COPY));
+                receive(consumer, ofGroup, written);
+            }
+            results.held(
+                    "a group goes on in the copy where it was, and misses nothing",
+                    String.format(
+                            "%,d records in the source, the rest in the copy, %,d of them again",
+                            inSource * Numbers.KEYS, ofGroup.repeated()));
         }
     }
 
-    private List<String> settings(Cluster cluster) {
+    private List<String> settings(Cluster cluster) throws IOException {
         return List.of(
-                "clusters=here, there",
+                "clusters=source, target",
                 "plugin.discovery=service_load",
-                "here.bootstrap.servers=" + cluster.bootstrap(),
-                "there.bootstrap.servers=" + there,
-                "here->there.enabled=true",
-                "here->there.topics=" + TOPIC,
-                "here->there.groups=" + GROUP,
-                "there->here.enabled=false",
+                "source.bootstrap.servers=" + source,
+                "target.bootstrap.servers=" + cluster.bootstrap(),
+                "source->target.enabled=true",
+                "source->target.topics=" + TOPIC,
+                "source->target.groups=" + GROUP,
+                "target->source.enabled=false",
+                "target.exactly.once.source.support=enabled",
+                "source.consumer.isolation.level=read_committed",
+                "dedicated.mode.enable.internal.rest=true",
+                "listeners=" + Worker.freeAddress(),
+                // The tasks of a killed worker wait until its session has expired.
+                "target.session.timeout.ms=6000",
+                "target.heartbeat.interval.ms=1000",
+                "target.scheduled.rebalance.max.delay.ms=0",
                 "emit.heartbeats.enabled=false",
                 "replication.factor=-1",
                 "offset-syncs.topic.replication.factor=-1",
@@ -95,17 +112,19 @@ final class Mirror implements Program {
                 "sync.group.offsets.interval.seconds=1");
     }
 
-    private static KafkaConsumer<String, Long> consumer(String bootstrap, String group) {
-        return new KafkaConsumer<>(
-                Map.of("bootstrap.servers", bootstrap, "group.id", group, "auto.offset.reset", "earliest"),
-                new StringDeserializer(),
-                new LongDeserializer());
-    }
-
-    private boolean exists(String topic) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", there))) {
-            return admin.listTopics().names().get().contains(topic);
-        }
+    private static KafkaConsumer<String, Long> consumer(String bootstrap) {
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                bootstrap,
+                "group.id",
+                GROUP,
+                "auto.offset.reset",
+                "earliest",
+                "max.poll.records",
+                10_000,
+                "isolation.level",
+                "read_committed");
+        return new KafkaConsumer<>(settings, new StringDeserializer(), new LongDeserializer());
     }
 
     /** Reads until each key has the numbers below {@code end}. */
@@ -122,12 +141,12 @@ final class Mirror implements Program {
     }
 
     /**
-     * The group's first part: it reads until the second cluster knows where it is. MirrorMaker translates only offsets that are newer
+     * The group's first part: it reads until the target knows where it is. MirrorMaker translates only offsets that are newer
      * than the start of its task, which begins anew for a new group, so a group that stopped early might never be known there.
      */
-    private void readHere(Cluster cluster, Arrivals arrivals) {
-        try (var consumer = consumer(cluster.bootstrap(), GROUP);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", there))) {
+    private void readInSource(Cluster cluster, Arrivals arrivals) {
+        try (var consumer = consumer(source);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             consumer.subscribe(List.of(TOPIC));
             await("the offsets of " + GROUP)
                     .pollInSameThread()
@@ -140,7 +159,7 @@ final class Mirror implements Program {
         }
     }
 
-    /** True if the second cluster has an offset of the group in each partition. */
+    /** True if the target has an offset of the group in each partition. */
     private static boolean isKnown(Admin admin) throws Exception {
         var offsets = admin.listConsumerGroupOffsets(GROUP)
                 .partitionsToOffsetAndMetadata()
