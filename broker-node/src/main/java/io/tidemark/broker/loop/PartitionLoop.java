@@ -187,6 +187,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     }
 
     /** Reads the clock for work that the host starts between two turns, such as a request that it has just read. */
+    @Override
     public MonoTime refreshTime() {
         thread = Thread.currentThread();
         now = clock.now();

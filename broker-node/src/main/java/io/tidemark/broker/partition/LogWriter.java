@@ -8,6 +8,7 @@ import io.tidemark.broker.replica.Replica;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.work.Work;
 import io.tidemark.broker.work.WorkOrder;
+import io.tidemark.model.MonoTime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ final class LogWriter {
     };
 
     private static final long LONGEST_TIMER_MS = 60_000;
+    private static final long USUAL_WRITE_MS = 20;
 
     private final OpenPartition partition;
     private final WorkOrder work;
@@ -70,15 +72,24 @@ final class LogWriter {
             return null;
         }
         SegmentLog log = partition.log();
+        MonoTime begun = partition.loop().refreshTime();
         try {
             log.write();
         } catch (IOException e) {
             work.fail(e);
             return null;
         }
+        tellIfSlow(partition.loop().refreshTime().since(begun));
         releaseWritten();
         written = true;
         return synced() ? new ReplicaEvent.Unsynced(log.logEndOffset()) : new ReplicaEvent.Written(log.logEndOffset());
+    }
+
+    /** B25: the loop stands still during a write. Timers show only the part of that time after their deadline. */
+    private void tellIfSlow(long tookMs) {
+        if (tookMs > USUAL_WRITE_MS) {
+            partition.loop().post(() -> work.tell(new ReplicaEvent.Tick(tookMs)));
+        }
     }
 
     /** True if appends count only once they are synced. */

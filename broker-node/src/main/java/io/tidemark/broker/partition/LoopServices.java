@@ -17,6 +17,9 @@ public interface LoopServices {
     /** The time of the current turn of the loop. */
     MonoTime now();
 
+    /** Reads the clock, and makes that the time of the rest of the turn. */
+    MonoTime refreshTime();
+
     /** Runs {@code task} on this loop, in the order of the calls. May be called on any thread. */
     void post(Runnable task);
 

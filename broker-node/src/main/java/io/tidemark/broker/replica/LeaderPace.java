@@ -50,8 +50,9 @@ final class LeaderPace {
      */
     String verdict(long lateMs, long end, long nowMs) {
         if (lateMs > leastBoundMs / 2) {
-            // A single pause is no reason, however long it was: it is over.
-            stalledMs = Math.max(0, stalledMs - (nowMs - stallEndedMs) / 4) + Math.min(lateMs, 9 * leastBoundMs);
+            // A single pause is no reason, however long it was: it is over. Several ticks may report it.
+            long sinceMs = nowMs - stallEndedMs;
+            stalledMs = Math.max(0, stalledMs - sinceMs / 4) + Math.min(Math.min(lateMs, sinceMs), 9 * leastBoundMs);
             stallEndedMs = nowMs;
             if (stalledMs > 10 * leastBoundMs) {
                 return "it stood still repeatedly, last for " + lateMs + " ms";

@@ -155,7 +155,7 @@ public sealed interface ReplicaEvent {
     /**
      * A deadline may have passed.
      *
-     * @param lateMs by how much this event is late, because the broker itself was late
+     * @param lateMs for how long the broker itself has just stood still, as far as it knows
      */
     record Tick(long lateMs) implements ReplicaEvent {
         public Tick() {

@@ -274,6 +274,16 @@ class SlowReplicasTest {
     }
 
     @Test
+    void pauseThatTwoTicksReportCountsOnce() {
+        start("", "", "");
+        pauseLeader(2_000);
+        step(new ReplicaEvent.Tick(2_000));
+        step(new ReplicaEvent.Tick(2_000));
+        run(1_000);
+        assertThat(changes).isEmpty();
+    }
+
+    @Test
     void leaderHandsOverAfterSlowSyncsButNotAfterOne() {
         start("", "", "");
         stall(1, 500);

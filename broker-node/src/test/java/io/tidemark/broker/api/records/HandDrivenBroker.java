@@ -82,6 +82,9 @@ abstract class HandDrivenBroker {
     final ExecutorService otherThread = Executors.newSingleThreadExecutor();
     volatile long nowMs = 1_000;
 
+    /** The time by which each small write advances the clock. */
+    long writeMs;
+
     @BeforeEach
     void start() throws IOException {
         start(1);
@@ -92,7 +95,7 @@ abstract class HandDrivenBroker {
     }
 
     void start(int loops, LogSettings settings) throws IOException {
-        RealDisk disk = new RealDisk();
+        RealDisk disk = new RealDisk(tookMs -> nowMs += writeMs, tookMs -> {});
         Path data = Files.createDirectory(
                 root.resolve("data-" + loops + settings.disk().synced()));
         index = RocksDbIndex.open(disk, data.resolve("index"));
