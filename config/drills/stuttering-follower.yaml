@@ -26,5 +26,5 @@ expect:
   p99-us: {most: 45000}
 expect-on-kafka:
   changes: 0
-  slowest-ack-ms: {least: 50}
-  p99-us: {least: 50000}
+  slowest-ack-ms: {least: 900}
+  p99-us: {least: 800000}
