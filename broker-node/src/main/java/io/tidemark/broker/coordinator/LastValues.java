@@ -141,7 +141,8 @@ final class LastValues {
     }
 
     private static void copy(ByteBuffer source, ByteBuffer page, int at) {
-        System.arraycopy(source.array(), source.arrayOffset() + source.position(), page.array(), at, source.remaining());
+        System.arraycopy(
+                source.array(), source.arrayOffset() + source.position(), page.array(), at, source.remaining());
     }
 
     private int hash(ByteBuffer key) {

@@ -336,7 +336,8 @@ class BadInputFootprintTest {
     /** In the end: sockets are closed and memory is given back by others. */
     private static void isBackAt(Footprint before) {
         Awaitility.await()
-                // Each look stops the process for three collections. Looks without a break depose the active controller.
+                // Each look stops the process for three collections. Looks without a break depose the active
+                // controller.
                 .pollInterval(Duration.ofSeconds(5))
                 .pollDelay(Duration.ofSeconds(1))
                 .atMost(Duration.ofMinutes(3))
