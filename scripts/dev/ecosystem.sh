@@ -122,6 +122,8 @@ for program in "${only[@]}"; do
     "$work/$program" "$bootstrap" "127.0.0.1:$port" "${cluster[@]}" 2>"$keep/$program.log"; then
     failed+=("$program")
     cp "$work/$program"/*.log "$keep/" 2>/dev/null || true
+    # CI keeps only this output.
+    grep -h -A 3 ' ERROR ' "$work/$program"/*.log 2>/dev/null | tail -n 20 | cut -c 1-300 >&2 || true
   fi
   echo "  $((SECONDS - before)) s"
   while IFS=$'\t' read -r promise measured; do
