@@ -26,6 +26,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,6 +114,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();
     private final ArrayDeque<Runnable> dueSyncs = new ArrayDeque<>();
     private final Executor syncs = dueSyncs::add;
+    private final SlowWrites slowWrites = new SlowWrites(this::post);
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
     private final Tally tally = new Tally();
@@ -202,6 +204,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     @Override
     public Executor syncs() {
         return syncs;
+    }
+
+    @Override
+    public void wroteSlowly(long tookMs, LongConsumer report) {
+        slowWrites.add(tookMs, report);
     }
 
     @Override

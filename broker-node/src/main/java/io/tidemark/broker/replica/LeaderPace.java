@@ -9,11 +9,8 @@ final class LeaderPace {
 
     private final long leastBoundMs;
     private final Lateness fastest = new Lateness();
+    private final Pauses pauses;
 
-    /** The time for which the leader stood still lately, less a quarter of the time that has passed. */
-    private long stalledMs;
-
-    private long stallEndedMs;
     private int inTime;
     private double usualMs;
 
@@ -26,7 +23,7 @@ final class LeaderPace {
 
     LeaderPace(long leastBoundMs, long nowMs) {
         this.leastBoundMs = leastBoundMs;
-        this.stallEndedMs = nowMs;
+        this.pauses = new Pauses(leastBoundMs, nowMs);
     }
 
     void observe(long fastestFollower, long end, long nowMs) {
@@ -49,14 +46,8 @@ final class LeaderPace {
      * @param lateMs by how much the present tick is late
      */
     String verdict(long lateMs, long end, long nowMs) {
-        if (lateMs > leastBoundMs / 2) {
-            // A single pause is no reason, however long it was: it is over. Several ticks may report it.
-            long sinceMs = nowMs - stallEndedMs;
-            stalledMs = Math.max(0, stalledMs - sinceMs / 4) + Math.min(Math.min(lateMs, sinceMs), 9 * leastBoundMs);
-            stallEndedMs = nowMs;
-            if (stalledMs > 10 * leastBoundMs) {
-                return "it stood still repeatedly, last for " + lateMs + " ms";
-            }
+        if (lateMs > leastBoundMs / 2 && pauses.add(lateMs, nowMs)) {
+            return "it stood still repeatedly, last for " + lateMs + " ms";
         }
         // Followers that were never fast, or that have much more to fetch now, would be no faster with another leader.
         boolean surge = (double) (end - lastEnd) * (lastMs - firstMs) > 4.0 * (lastEnd - firstEnd) * (nowMs - lastMs);

@@ -175,6 +175,13 @@ final class LeaderState {
         return handOver == null || isr instanceof IsrState.HandingOver ? Long.MAX_VALUE : handOver.untilMs;
     }
 
+    /** Followers cannot fetch while this leader stands still, so a hand-over waits for two more such pauses. */
+    void wasLate(long lateMs, long nowMs) {
+        if (handOver != null && nowMs + 2 * lateMs > handOver.untilMs) {
+            handOver = new HandOver(handOver.acknowledgedTo, handOver.reason, nowMs + 2 * lateMs);
+        }
+    }
+
     /** Lets slow replicas return, and gives up a hand-over, if that is due. */
     void reviewSlow(long nowMs) {
         slow.review(partition, brokers, nowMs);

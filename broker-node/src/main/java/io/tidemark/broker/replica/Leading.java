@@ -282,6 +282,7 @@ final class Leading {
         deletions.expire(nowMs, effects);
         proposals.wasLate(lateMs, nowMs);
         watch.tick(lateMs, nowMs);
+        leader.wasLate(lateMs, nowMs);
         leader.reviewSlow(nowMs);
         proposals.proposeShrink(nowMs, effects);
         proposals.proposeHandOver(nowMs, effects);

@@ -219,6 +219,24 @@ class SlowReplicasTest {
     }
 
     @Test
+    void handOverOutlastsTheLeadersOwnPauses() {
+        start("", "", "");
+        offsets = 0;
+        run(100);
+        for (int i = 0; i < 5; i++) {
+            // The followers get a record only after the next pause.
+            step(new ReplicaEvent.ProduceRequested(nowMs, (short) 1, Long.MAX_VALUE, 1, ProducerVerdict.FRESH));
+            step(new ReplicaEvent.Written(leader.stagedEnd()));
+            pauseLeader(4_000);
+            step(new ReplicaEvent.Tick(4_000));
+        }
+
+        run(10);
+
+        assertThat(changes).singleElement().asString().contains("replica 1 is slow: it stood still");
+    }
+
+    @Test
     void twoReplicasRemain() {
         minIsr = 1;
         start("", "", "");

@@ -15,6 +15,7 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,47 +32,61 @@ class SlowWritesTest extends HandDrivenBroker {
     private static final ReplicaSettings SETTINGS =
             new ReplicaSettings(1, 30_000, 100, 50, 500, 1000, 20, LeaderLease.endless());
 
-    /** Writes of 100 ms make neither a timer nor such followers late enough. Only their own duration shows them. */
+    /**
+     * Writes of 100 ms make neither a timer nor such followers late enough. Only their own duration shows them. With
+     * many partitions a turn of the loop is much longer than each write.
+     */
     @ParameterizedTest
-    @CsvSource({"100, 30, HAND_OVER", "5000, 1,", "10, 300,"})
-    void leaderHandsOverAfterManySlowWrites(long eachMs, int writes, Explanation.Change change) {
+    @CsvSource({
+        "1, 100, 30, HAND_OVER",
+        "1, 5000, 1,",
+        "1, 10, 300,",
+        "6, 100, 5, HAND_OVER",
+        "6, 1000, 5, HAND_OVER",
+        "6, 1000, 1,"
+    })
+    void leaderHandsOverAfterManySlowWrites(int count, long eachMs, int turns, Explanation.Change change) {
         FOLLOWERS.forEach(id -> quorum.register(id, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", id)));
         quorum.submit(new QuorumCommand.CreateTopics(
-                List.of(new QuorumCommand.NewTopic("t", 1, 3, List.of(), Map.of())), false, "test"));
+                List.of(new QuorumCommand.NewTopic("t", count, 3, List.of(), Map.of())), false, "test"));
         TopicState topic = quorum.get().topic("t");
         new MetadataPublisher(SETTINGS, TopicSettings.defaults(LogSettings.DEFAULTS), partitions).publish(quorum.get());
         settle();
         for (int i = 0; i < 300; i++) {
-            replicate(topic);
+            replicate(topic, count);
             nowMs += 40;
             turn();
         }
-
         quorum.silence();
+
         writeMs = eachMs;
-        for (int i = 0; i < writes; i++) {
-            replicate(topic);
+        for (int i = 0; i < turns; i++) {
+            replicate(topic, count);
         }
 
-        Explanation.Pending pending = loop.host(topic.partition(0).id())
-                .replica()
-                .explain(new MonoTime(nowMs))
-                .leadership()
-                .pending();
-        assertThat(pending == null ? null : pending.change()).isEqualTo(change);
+        assertThat(loop.hosts()).hasSize(count).allSatisfy(host -> {
+            Explanation.Pending pending =
+                    host.replica().explain(new MonoTime(nowMs)).leadership().pending();
+            assertThat(pending == null ? null : pending.change()).isEqualTo(change);
+        });
     }
 
-    private void replicate(TopicState topic) {
-        send(topic, 0);
+    private void replicate(TopicState topic, int count) {
+        for (int partition = 0; partition < count; partition++) {
+            send(topic, partition);
+        }
         turn();
         nowMs += 15;
-        long end = loop.host(topic.partition(0).id()).log().logEndOffset();
-        FetchRequest.PartitionData row =
-                new FetchRequest.PartitionData(ClusterView.uuid(topic.id()), end, 0, 1 << 20, Optional.empty());
+        Map<TopicPartition, FetchRequest.PartitionData> rows = new HashMap<>();
+        for (int partition = 0; partition < count; partition++) {
+            long end = loop.host(topic.partition(partition).id()).log().logEndOffset();
+            rows.put(
+                    new TopicPartition("t", partition),
+                    new FetchRequest.PartitionData(ClusterView.uuid(topic.id()), end, 0, 1 << 20, Optional.empty()));
+        }
         for (int id : FOLLOWERS) {
             long epoch = quorum.get().broker(id).epoch();
-            fetch.handle(new FakeCall(FetchRequest.Builder.forReplica(
-                            FETCH_VERSION, id, epoch, 0, 1, Map.of(new TopicPartition("t", 0), row))
+            fetch.handle(new FakeCall(FetchRequest.Builder.forReplica(FETCH_VERSION, id, epoch, 0, 1, rows)
                     .build(FETCH_VERSION)));
         }
         settle();
