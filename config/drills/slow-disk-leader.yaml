@@ -2,9 +2,12 @@
 # up clients and brokers. The bounds leave room for a busy machine.
 name: slow-disk-leader
 promise: >
-  A leader whose disk needs a tenth of a second for each write and sync hands over to a fast replica within seconds,
+  A leader whose disk needs 0.4 s for each write and sync hands over to a fast replica within seconds,
   and nothing is lost.
 cluster:
+  # FUSE alone delays a write by more than the default of 100 ms now and then.
+  settings:
+    broker: {replica.slow.time.min.ms: 300}
   topics:
     - {name: orders, assignment: [[1, 2, 3], [2, 1, 3]], configs: {min.insync.replicas: 2}}
 workload:
@@ -13,7 +16,7 @@ workload:
   consumers:
     - {name: reader}
 steps:
-  - {at: 30s, do: slow-disk, node: 1, delay: 100ms, for: 12s}
+  - {at: 30s, do: slow-disk, node: 1, delay: 400ms, for: 12s}
 length: 44s
 expect:
   changes: {least: 4}

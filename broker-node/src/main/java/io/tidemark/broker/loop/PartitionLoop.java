@@ -26,7 +26,6 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,7 +113,6 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();
     private final ArrayDeque<Runnable> dueSyncs = new ArrayDeque<>();
     private final Executor syncs = dueSyncs::add;
-    private final SlowWrites slowWrites = new SlowWrites(this::post);
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
     private final Tally tally = new Tally();
@@ -130,6 +128,9 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private long nextToken;
     /** Number of cancelled timers in the queue. */
     private int cancelled;
+
+    /** The time of the slow writes that the partitions have not been told about yet. */
+    private long stoodMs;
 
     private MonoTime now;
 
@@ -207,8 +208,17 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     }
 
     @Override
-    public void wroteSlowly(long tookMs, LongConsumer report) {
-        slowWrites.add(tookMs, report);
+    public void wroteSlowly(long tookMs) {
+        if (stoodMs == 0) {
+            post(this::reportSlowWrites);
+        }
+        stoodMs += tookMs;
+    }
+
+    private void reportSlowWrites() {
+        long totalMs = stoodMs;
+        stoodMs = 0;
+        List.copyOf(hosts.values()).forEach(host -> host.loopStood(totalMs));
     }
 
     @Override

@@ -88,7 +88,7 @@ final class LogWriter {
     /** B25: the loop stands still during a write. Timers show only the part of that time after their deadline. */
     private void tellIfSlow(long tookMs) {
         if (tookMs > USUAL_WRITE_MS) {
-            partition.loop().wroteSlowly(tookMs, stoodMs -> work.tell(new ReplicaEvent.Tick(stoodMs)));
+            partition.loop().wroteSlowly(tookMs);
         }
     }
 

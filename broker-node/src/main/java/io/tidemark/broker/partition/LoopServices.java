@@ -5,7 +5,6 @@ import io.tidemark.broker.traffic.Tally;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import java.util.concurrent.Executor;
-import java.util.function.LongConsumer;
 
 /** What a partition needs from the loop that drives it. Called on the partition loop only, except {@link #post}. */
 public interface LoopServices {
@@ -46,8 +45,8 @@ public interface LoopServices {
     /** Runs syncs that acknowledgements wait for. Those of one turn start together, after all its writes. */
     Executor syncs();
 
-    /** Notes a slow write. In the next turn {@code report} receives the milliseconds of all slow writes of this one. */
-    void wroteSlowly(long tookMs, LongConsumer report);
+    /** B25: notes a slow write. All partitions of the loop have waited for it, and are told so in the next turn. */
+    void wroteSlowly(long tookMs);
 
     Fetchers fetchers();
 

@@ -299,4 +299,9 @@ public final class PartitionHost {
     public void close(CompletableFuture<Boolean> done) {
         end.close(done);
     }
+
+    /** B25: tells the replica that the loop has stood still in writes for that many milliseconds. */
+    public void loopStood(long ms) {
+        work.tell(new ReplicaEvent.Tick(ms));
+    }
 }

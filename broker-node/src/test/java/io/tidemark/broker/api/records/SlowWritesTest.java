@@ -34,18 +34,19 @@ class SlowWritesTest extends HandDrivenBroker {
 
     /**
      * Writes of 100 ms make neither a timer nor such followers late enough. Only their own duration shows them. With
-     * many partitions a turn of the loop is much longer than each write.
+     * many partitions a turn of the loop is much longer than each write. Partitions without writes wait for it, too.
      */
     @ParameterizedTest
     @CsvSource({
-        "1, 100, 30, HAND_OVER",
-        "1, 5000, 1,",
-        "1, 10, 300,",
-        "6, 100, 5, HAND_OVER",
-        "6, 1000, 5, HAND_OVER",
-        "6, 1000, 1,"
+        "1, 1, 100, 30, HAND_OVER",
+        "1, 1, 5000, 1,",
+        "1, 1, 10, 300,",
+        "6, 6, 100, 5, HAND_OVER",
+        "6, 1, 100, 30, HAND_OVER",
+        "6, 6, 1000, 5, HAND_OVER",
+        "6, 6, 1000, 1,"
     })
-    void leaderHandsOverAfterManySlowWrites(int count, long eachMs, int turns, Explanation.Change change) {
+    void leaderHandsOverAfterManySlowWrites(int count, int busy, long eachMs, int turns, Explanation.Change change) {
         FOLLOWERS.forEach(id -> quorum.register(id, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", id)));
         quorum.submit(new QuorumCommand.CreateTopics(
                 List.of(new QuorumCommand.NewTopic("t", count, 3, List.of(), Map.of())), false, "test"));
@@ -61,7 +62,7 @@ class SlowWritesTest extends HandDrivenBroker {
 
         writeMs = eachMs;
         for (int i = 0; i < turns; i++) {
-            replicate(topic, count);
+            replicate(topic, busy);
         }
 
         assertThat(loop.hosts()).hasSize(count).allSatisfy(host -> {
