@@ -26,9 +26,6 @@ import io.tidemark.broker.net.ConnectionSettings;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.partition.PartitionPorts;
-import io.tidemark.broker.quorum.EntryAt;
-import io.tidemark.broker.quorum.MetadataListener;
-import io.tidemark.broker.quorum.MetadataListener.IndexedEntry;
 import io.tidemark.broker.quorum.QuorumLink;
 import io.tidemark.broker.quota.ClientQuotas;
 import io.tidemark.broker.replica.LeaderLease;
@@ -41,21 +38,13 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataLevel;
-import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
-import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.NodeDirectory;
-import io.tidemark.node.OtherClusterException;
 import io.tidemark.node.Uuids;
 import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
@@ -69,8 +58,6 @@ import org.slf4j.LoggerFactory;
 public final class Broker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
     private static final long CLOSE_LOGS_MS = 20_000;
-    private static final long ASK_AGAIN_MS = 100;
-    private static final long COMPARE_AGAIN_MS = 1_000;
 
     private final BrokerConfig config;
     private final NodeDirectory node;
@@ -95,23 +82,11 @@ public final class Broker {
     private final ConnectionLimits limits;
     private final Heartbeats heartbeats;
     private final OutOfServiceReports failures;
-    private final Feed feed = new Feed();
+    private final HistoryCheck history;
+    private final ImageFeed feed;
     private final List<Endpoint> endpoints;
-    private final CountDownLatch caughtUp = new CountDownLatch(1);
     private volatile long brokerEpoch = -1;
     private volatile boolean stopping;
-    /** True while a comparison of the metadata history is running or waits for its next attempt. */
-    private final AtomicBoolean comparing = new AtomicBoolean();
-    /**
-     * What to do with a log whose topic the controllers do not know. The log is deleted only if the topic was certainly
-     * deleted; otherwise it is set aside.
-     */
-    private volatile Removal unknownTopics = Removal.SET_ASIDE;
-    /**
-     * Why the first image belongs to another history, so that this broker must not follow it. Null if there is no
-     * problem.
-     */
-    private volatile String refusal;
 
     /**
      * Recovers the logs and opens the listeners; {@link #start} does the rest.
@@ -136,7 +111,11 @@ public final class Broker {
         Optional<NodeIdentity> identity = NodeIdentity.ofNode(config.security(), config.nodeId(), config.roles());
         identity.ifPresent(health::callsControllersAs);
         this.secured = new SecuredListeners(
-                config.listeners(), config.security(), this::image, ListenerSecurity.Deadlines.USUAL);
+                config.listeners(),
+                config.security(),
+                identity.map(NodeIdentity::certificates),
+                this::image,
+                ListenerSecurity.Deadlines.USUAL);
         health.watches(secured);
         TopicSettings topicDefaults = BrokerSettings.topicDefaults(config);
         this.storage = Storage.open(node.path(), topicDefaults.log(), health.recovery(), health.machine());
@@ -144,6 +123,8 @@ public final class Broker {
         this.known = KnownMetadata.read(node.path());
         this.threads = new BrokerThreads(config.nodeId());
         this.link = new QuorumLink(BrokerSettings.link(config, node.clusterId(), rpc, identity));
+        this.history = new HistoryCheck(node.path(), known, link, threads.blocking(), () -> stopping, fatal);
+        this.feed = new ImageFeed(known, history, link, () -> brokerEpoch, health::received, this::publish, fatal);
         this.failures =
                 new OutOfServiceReports(config.nodeId(), () -> brokerEpoch, this::image, link, MonoClock.SYSTEM::now);
         ConnectionSettings connections = BrokerSettings.connections(config);
@@ -182,7 +163,7 @@ public final class Broker {
                 lease,
                 health,
                 fatal,
-                this::compareHistorySoon);
+                history::compareSoon);
         LoopWiring.join(
                 partitions,
                 server,
@@ -256,7 +237,7 @@ public final class Broker {
      * permanently.
      */
     public void start() throws IOException, InterruptedException {
-        int level = requireSameHistory();
+        int level = history.requireSame();
         long epoch = BrokerRegistration.register(
                 link,
                 new QuorumCommand.RegisterBroker(
@@ -280,10 +261,7 @@ public final class Broker {
         brokerEpoch = epoch;
         LOG.info("registered with broker epoch {}", brokerEpoch);
         link.follow(feed);
-        caughtUp.await();
-        if (refusal != null) {
-            throw new IOException(refusal);
-        }
+        feed.awaitFirst();
         if (access.isPresent()) {
             access.get().awaitStart();
         }
@@ -293,7 +271,7 @@ public final class Broker {
             throw new IOException(lockedOut.get());
         }
         known.keep(true);
-        publisher.removeStrays(unknownTopics);
+        publisher.removeStrays(history.unknownTopics());
         // After a crash, the missing replicas matter more than latency.
         boolean warmsUp = storage.previousBrokerEpoch() >= 0 && !storage.logs().isEmpty();
         heartbeats.warming(warmsUp);
@@ -303,7 +281,7 @@ public final class Broker {
         });
         Upkeep upkeep =
                 new Upkeep(config, threads, storage.directory(), room, partitions, hosts, health.clocks(), fatal);
-        upkeep.start(() -> known.keep(false), this::compareHistorySoon, lease, health.trend(), this::keepRoom);
+        upkeep.start(() -> known.keep(false), history::compareSoon, lease, health.trend(), this::keepRoom);
         cleaner.start(hosts, upkeep::soundTime);
         if (warmsUp) {
             new WarmUp(config.nodeId(), partitions, publisher::image, () -> stopping)
@@ -315,231 +293,16 @@ public final class Broker {
         threads.punctually(SlowMachine.BEAT_MS, health.machine()::beat);
     }
 
-    /**
-     * Checks the metadata history before the registration, since a broker with data of another history must not
-     * register. Retries until the active controller answers, and returns the metadata level.
-     */
-    private int requireSameHistory() throws IOException, InterruptedException {
-        while (!stopping) {
-            try {
-                QuorumQuery.MembersAnswer told =
-                        link.members().toCompletableFuture().get();
-                String problem = known.problemWith(told.recovery(), -1);
-                if (problem == null) {
-                    problem = compareHistory();
-                }
-                if (problem != null) {
-                    throw new IOException(problem);
-                }
-                return told.level();
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof OtherClusterException other) {
-                    throw new IOException(node.path() + ": " + other.getMessage(), other);
-                }
-                LOG.info("waiting for an active controller: {}", e.getCause().getMessage());
-                TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
-            }
-        }
-        throw new IOException("shut down before a controller answered");
-    }
-
-    /**
-     * Compares the last metadata entry that this broker has received with the active controller's entry at that index.
-     * Returns the reason if this broker must not continue, otherwise null. Blocks.
-     */
-    private String compareHistory() throws ExecutionException, InterruptedException, IOException {
-        KnownMetadata.LastEntry last = known.last();
-        if (last.index() < 0) {
-            return null;
-        }
-        EntryAt there = link.entryAt(last.index()).toCompletableFuture().get();
-        KnownMetadata.SameEntry same = last.compare(there);
-        unknownTopics = same == KnownMetadata.SameEntry.YES ? Removal.DELETE : Removal.SET_ASIDE;
-        if (same != KnownMetadata.SameEntry.NO) {
-            return null;
-        }
-        known.refused(last);
-        return known.otherEntry(last, there);
-    }
-
-    private void compareHistorySoon() {
-        if (comparing.compareAndSet(false, true)) {
-            threads.blocking().execute(this::compareHistoryAgain);
-        }
-    }
-
-    /**
-     * Runs when the active controller has changed, when no controller has answered for a while, and periodically: the
-     * controllers may have been restored from older data while this broker runs, or may belong to another cluster.
-     */
-    private void compareHistoryAgain() {
-        try {
-            String problem = compareHistory();
-            comparing.set(false);
-            if (problem != null && !stopping) {
-                fatal.accept(problem);
-            }
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof OtherClusterException) {
-                fatal.accept(node.path() + ": " + e.getCause().getMessage());
-                return;
-            }
-            // Heartbeats have already logged that no controller answers.
-            LOG.debug("cannot compare the metadata history with the controllers', retrying", e);
-            if (!stopping) {
-                CompletableFuture.delayedExecutor(COMPARE_AGAIN_MS, TimeUnit.MILLISECONDS, threads.blocking())
-                        .execute(this::compareHistoryAgain);
-            }
-        } catch (IOException e) {
-            fatal.accept("cannot write the last known metadata position: " + e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /**
-     * A check of the controllers' answer against the metadata that this broker has received. Returns the problem, or
-     * null.
-     */
-    private interface Judgement {
-        String problem() throws IOException;
-    }
-
-    /**
-     * Publishes the metadata from this broker's own registration on. Earlier entries concern an earlier incarnation.
-     */
-    private final class Feed implements MetadataListener {
-        private boolean ended;
-        /** True if an image was received as a whole and its history has not been compared yet. */
-        private boolean notCompared;
-
-        @Override
-        public synchronized void onImage(ClusterImage before, ClusterImage after, List<IndexedEntry> entries) {
-            health.received(entries);
-            if (ended || after.index() < brokerEpoch || !isOurHistory(after)) {
-                return;
-            }
-            boolean whole = entries == null || notCompared;
-            if (!keepTold(after, entries, whole)) {
-                return;
-            }
-            access.ifPresent(
-                    authorization -> authorization.follow(after.access().acls()));
-            quotas.set(after.access().quotas());
-            publisher.publish(after, whole ? unknownTopics : Removal.DELETE);
-            groups.published(after);
-            transactions.published(after);
-            limits.published(after);
-            caughtUp.countDown();
-            BrokerState self = after.broker(config.nodeId());
-            if (self != null && self.epoch() == brokerEpoch && !self.fenced()) {
-                heartbeats.unfenced();
-            }
-        }
-
-        /**
-         * Records how far the metadata was received, before a log is created: the topic of a log must never be newer
-         * than the recorded position. An image that was received as a whole may come from restored controllers, and
-         * would then remove topics that nobody has deleted, so its history is compared first. Returns false if the
-         * image must not be published, or not yet; the next image contains all its changes.
-         */
-        private boolean keepTold(ClusterImage after, List<IndexedEntry> entries, boolean whole) {
-            String problem = null;
-            try {
-                notCompared = whole && caughtUp.getCount() == 0;
-                if (notCompared) {
-                    problem = compareHistory();
-                    notCompared = false;
-                }
-                if (problem == null && entries == null) {
-                    EntryAt last =
-                            link.entryAt(after.index()).toCompletableFuture().get();
-                    if (last.state() == EntryAt.State.THERE) {
-                        known.told(new IndexedEntry(after.index(), null, last.bytes()));
-                    }
-                } else if (problem == null) {
-                    known.told(entries.get(entries.size() - 1));
-                }
-                if (problem == null && (whole || entries.stream().anyMatch(Feed::givesLogs))) {
-                    known.keep(false);
-                }
-            } catch (ExecutionException e) {
-                LOG.info(
-                        "cannot read the last metadata entry from the controllers: {}",
-                        e.getCause().getMessage());
-                if (notCompared) {
-                    return false;
-                }
-            } catch (IOException e) {
-                problem = "cannot write the last known metadata position: " + e;
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
-            }
-            if (problem != null) {
-                ended = true;
-                fatal.accept(problem);
-            }
-            return problem == null;
-        }
-
-        private static boolean givesLogs(IndexedEntry indexed) {
-            return indexed.entry().records().stream()
-                    .anyMatch(record -> record instanceof MetadataRecord.PartitionCreated
-                            || (record instanceof MetadataRecord.PartitionChanged changed
-                                    && changed.replicas() != null));
-        }
-
-        /**
-         * Checks the history before anything in the image is applied: topics that this history does not contain would
-         * be removed.
-         */
-        private boolean isOurHistory(ClusterImage image) {
-            String problem = problem(() -> known.problemWithHistory(image.historyId()));
-            if (problem == null) {
-                return true;
-            }
-            ended = true;
-            if (caughtUp.getCount() > 0) {
-                refusal = problem;
-                caughtUp.countDown();
-            } else {
-                fatal.accept(problem);
-            }
-            return false;
-        }
-
-        /** The controllers may be restored from a snapshot while this broker runs. */
-        @Override
-        public boolean onRecovery(QuorumQuery.Recovery recovery, long index) {
-            String problem = problem(() -> known.problemWith(recovery, index));
-            if (problem != null) {
-                fatal.accept(problem);
-            }
-            return problem == null;
-        }
-
-        private static String problem(Judgement judgement) {
-            try {
-                return judgement.problem();
-            } catch (IOException e) {
-                return "cannot write the last known metadata position: " + e;
-            }
-        }
-
-        @Override
-        public synchronized void onFailure(RuntimeException cause) {
-            if (!ended) {
-                fatal.accept("cannot follow the metadata log: " + cause);
-            }
-        }
-
-        /**
-         * Ends publishing. No image is published after this method has returned, since that would reopen logs that are
-         * being closed.
-         */
-        synchronized void end() {
-            ended = true;
+    private void publish(ClusterImage image, Removal unknownTopics) {
+        access.ifPresent(authorization -> authorization.follow(image.access().acls()));
+        quotas.set(image.access().quotas());
+        publisher.publish(image, unknownTopics);
+        groups.published(image);
+        transactions.published(image);
+        limits.published(image);
+        BrokerState self = image.broker(config.nodeId());
+        if (self != null && self.epoch() == brokerEpoch && !self.fenced()) {
+            heartbeats.unfenced();
         }
     }
 
@@ -580,7 +343,7 @@ public final class Broker {
         stopping = true;
         health.stops();
         try {
-            if (registered && caughtUp.getCount() == 0 && refusal == null) {
+            if (registered && feed.hasPublished()) {
                 new ControlledShutdown(config, link, heartbeats, publisher::image).run(left);
             }
             feed.end();

@@ -30,6 +30,7 @@ final class SecuredListeners implements MetricSource {
     private static final String CLIENT_AUTH = "ssl.client.auth";
 
     private final SecurityConfig config;
+    private final Optional<Certificates> nodes;
     private final Supplier<ClusterImage> image;
     private final ListenerSecurity.Deadlines deadlines;
     private final Map<String, ListenerSecurity> listeners = new HashMap<>();
@@ -40,11 +41,17 @@ final class SecuredListeners implements MetricSource {
     /**
      * Reads key stores and logs in to Kerberos, so it blocks. Throws ConfigException with the problems of all listeners.
      *
+     * @param nodes the certificates for the controllers' port; empty if that port is plain
      * @param image returns the newest metadata, once clients connect
      */
     SecuredListeners(
-            Listeners all, SecurityConfig config, Supplier<ClusterImage> image, ListenerSecurity.Deadlines deadlines) {
+            Listeners all,
+            SecurityConfig config,
+            Optional<Certificates> nodes,
+            Supplier<ClusterImage> image,
+            ListenerSecurity.Deadlines deadlines) {
         this.config = config;
+        this.nodes = nodes;
         this.image = image;
         this.deadlines = deadlines;
         List<String> problems = new ArrayList<>();
@@ -91,7 +98,7 @@ final class SecuredListeners implements MetricSource {
                         tls,
                         logins,
                         interBroker,
-                        interBroker && encrypted ? ofANode(keys) : chain -> false,
+                        interBroker && encrypted ? ofANode(tls.certificates()) : chain -> false,
                         () -> image.get().index() >= 0,
                         deadlines));
     }
@@ -118,17 +125,10 @@ final class SecuredListeners implements MetricSource {
      * (U4.1). The controllers' port trusts only the nodes' issuer. Without any trust store the JDK would accept every public
      * issuer.
      */
-    private Predicate<X509Certificate[]> ofANode(Map<String, String> keys) {
-        if (config.quorumListener().isEmpty()) {
-            boolean ownTrust =
-                    keys.containsKey("ssl.truststore.location") || keys.containsKey("ssl.truststore.certificates");
-            return chain -> ownTrust;
-        }
-        String name = config.quorumListener().get();
-        Certificates nodes = Certificates.open(name, config.ofListener(name));
-        closers.add(nodes::close);
-        nodes.watch();
-        return nodes::trusts;
+    private Predicate<X509Certificate[]> ofANode(Certificates listener) {
+        return nodes.isPresent()
+                ? nodes.get()::trusts
+                : chain -> listener.material().ownTrust();
     }
 
     private Logins kept(Logins logins) {

@@ -172,7 +172,7 @@ public final class TlsEngines implements AutoCloseable {
         return peers;
     }
 
-    Certificates certificates() {
+    public Certificates certificates() {
         return certificates;
     }
 

@@ -17,6 +17,7 @@ import io.tidemark.config.Listeners;
 import io.tidemark.config.SecurityConfig;
 import io.tidemark.config.SecurityProtocol;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.tls.Certificates;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -60,11 +61,12 @@ final class OneListener implements AutoCloseable {
         this.protocol = protocol;
         boolean quorumHasTls = keys.containsKey(SecurityConfig.prefix("CONTROLLER") + "ssl.truststore.location");
         List<Listener> bound = List.of(new Listener(NAME, protocol, "127.0.0.1", 0));
+        SecurityConfig config = new SecurityConfig(keys, quorumHasTls ? Optional.of("CONTROLLER") : Optional.empty());
+        Optional<Certificates> nodes = quorumHasTls
+                ? Optional.of(Certificates.open("CONTROLLER", config.ofListener("CONTROLLER")))
+                : Optional.empty();
         secured = new SecuredListeners(
-                new Listeners(bound, bound, interBroker ? NAME : "OTHER"),
-                new SecurityConfig(keys, quorumHasTls ? Optional.of("CONTROLLER") : Optional.empty()),
-                quorum,
-                deadlines);
+                new Listeners(bound, bound, interBroker ? NAME : "OTHER"), config, nodes, quorum, deadlines);
         ApiDispatcher.Builder builder = TestApis.withoutPartitions(quorum, 1);
         LoginApis.register(builder);
         ApiDispatcher apis = builder.build();

@@ -1,0 +1,144 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.log.Removal;
+import io.tidemark.broker.quorum.EntryAt;
+import io.tidemark.broker.quorum.QuorumLink;
+import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.node.OtherClusterException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the metadata that this broker has received with the history of the active controller ({@link KnownMetadata}).
+ * Thread-safe.
+ */
+final class HistoryCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryCheck.class);
+    private static final long ASK_AGAIN_MS = 100;
+    private static final long COMPARE_AGAIN_MS = 1_000;
+
+    private final Path directory;
+    private final KnownMetadata known;
+    private final QuorumLink link;
+    private final Executor blocking;
+    private final BooleanSupplier stopping;
+    private final Consumer<String> fatal;
+    /** True while a comparison of the metadata history is running or waits for its next attempt. */
+    private final AtomicBoolean comparing = new AtomicBoolean();
+    /**
+     * What to do with a log whose topic the controllers do not know. The log is deleted only if the topic was certainly
+     * deleted; otherwise it is set aside.
+     */
+    private volatile Removal unknownTopics = Removal.SET_ASIDE;
+
+    HistoryCheck(
+            Path directory,
+            KnownMetadata known,
+            QuorumLink link,
+            Executor blocking,
+            BooleanSupplier stopping,
+            Consumer<String> fatal) {
+        this.directory = directory;
+        this.known = known;
+        this.link = link;
+        this.blocking = blocking;
+        this.stopping = stopping;
+        this.fatal = fatal;
+    }
+
+    Removal unknownTopics() {
+        return unknownTopics;
+    }
+
+    /**
+     * Checks the metadata history before the registration, since a broker with data of another history must not
+     * register. Retries until the active controller answers, and returns the metadata level.
+     */
+    int requireSame() throws IOException, InterruptedException {
+        while (!stopping.getAsBoolean()) {
+            try {
+                QuorumQuery.MembersAnswer told =
+                        link.members().toCompletableFuture().get();
+                String problem = known.problemWith(told.recovery(), -1);
+                if (problem == null) {
+                    problem = compare();
+                }
+                if (problem != null) {
+                    throw new IOException(problem);
+                }
+                return told.level();
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof OtherClusterException other) {
+                    throw new IOException(directory + ": " + other.getMessage(), other);
+                }
+                LOG.info("waiting for an active controller: {}", e.getCause().getMessage());
+                TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
+            }
+        }
+        throw new IOException("shut down before a controller answered");
+    }
+
+    /**
+     * Compares the last metadata entry that this broker has received with the active controller's entry at that index.
+     * Returns the reason if this broker must not continue, otherwise null. Blocks.
+     */
+    String compare() throws ExecutionException, InterruptedException, IOException {
+        KnownMetadata.LastEntry last = known.last();
+        if (last.index() < 0) {
+            return null;
+        }
+        EntryAt there = link.entryAt(last.index()).toCompletableFuture().get();
+        KnownMetadata.SameEntry same = last.compare(there);
+        unknownTopics = same == KnownMetadata.SameEntry.YES ? Removal.DELETE : Removal.SET_ASIDE;
+        if (same != KnownMetadata.SameEntry.NO) {
+            return null;
+        }
+        known.refused(last);
+        return known.otherEntry(last, there);
+    }
+
+    /** Compares on another thread, and ends the process if the history is another. */
+    void compareSoon() {
+        if (comparing.compareAndSet(false, true)) {
+            blocking.execute(this::compareAgain);
+        }
+    }
+
+    /**
+     * Runs when the active controller has changed, when no controller has answered for a while, and periodically: the
+     * controllers may have been restored from older data while this broker runs, or may belong to another cluster.
+     */
+    private void compareAgain() {
+        try {
+            String problem = compare();
+            comparing.set(false);
+            if (problem != null && !stopping.getAsBoolean()) {
+                fatal.accept(problem);
+            }
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof OtherClusterException) {
+                fatal.accept(directory + ": " + e.getCause().getMessage());
+                return;
+            }
+            // Heartbeats have already logged that no controller answers.
+            LOG.debug("cannot compare the metadata history with the controllers', retrying", e);
+            if (!stopping.getAsBoolean()) {
+                CompletableFuture.delayedExecutor(COMPARE_AGAIN_MS, TimeUnit.MILLISECONDS, blocking)
+                        .execute(this::compareAgain);
+            }
+        } catch (IOException e) {
+            fatal.accept("cannot write the last known metadata position: " + e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

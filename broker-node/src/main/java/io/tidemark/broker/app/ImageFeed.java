@@ -1,0 +1,200 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.log.Removal;
+import io.tidemark.broker.quorum.EntryAt;
+import io.tidemark.broker.quorum.MetadataListener;
+import io.tidemark.broker.quorum.MetadataListener.IndexedEntry;
+import io.tidemark.broker.quorum.QuorumLink;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.QuorumQuery;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the metadata from this broker's own registration on, if it belongs to the history that the broker knows.
+ * Earlier entries concern an earlier incarnation. Thread-safe.
+ */
+final class ImageFeed implements MetadataListener {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageFeed.class);
+
+    /**
+     * A check of the controllers' answer against the metadata that this broker has received. Returns the problem, or
+     * null.
+     */
+    private interface Judgement {
+        String problem() throws IOException;
+    }
+
+    private final KnownMetadata known;
+    private final HistoryCheck history;
+    private final QuorumLink link;
+    private final LongSupplier brokerEpoch;
+    private final Consumer<List<IndexedEntry>> received;
+    private final BiConsumer<ClusterImage, Removal> publish;
+    private final Consumer<String> fatal;
+    private final CountDownLatch caughtUp = new CountDownLatch(1);
+    /**
+     * Why the first image belongs to another history, so that this broker must not follow it. Null if there is no
+     * problem.
+     */
+    private volatile String refusal;
+
+    private boolean ended;
+    /** True if an image was received as a whole and its history has not been compared yet. */
+    private boolean notCompared;
+
+    /** @param publish receives each image, and what to do with the logs of topics that it does not contain */
+    ImageFeed(
+            KnownMetadata known,
+            HistoryCheck history,
+            QuorumLink link,
+            LongSupplier brokerEpoch,
+            Consumer<List<IndexedEntry>> received,
+            BiConsumer<ClusterImage, Removal> publish,
+            Consumer<String> fatal) {
+        this.known = known;
+        this.history = history;
+        this.link = link;
+        this.brokerEpoch = brokerEpoch;
+        this.received = received;
+        this.publish = publish;
+        this.fatal = fatal;
+    }
+
+    /** Waits until the first image is published. Throws IOException if that image belongs to another history. */
+    void awaitFirst() throws IOException, InterruptedException {
+        caughtUp.await();
+        if (refusal != null) {
+            throw new IOException(refusal);
+        }
+    }
+
+    boolean hasPublished() {
+        return caughtUp.getCount() == 0 && refusal == null;
+    }
+
+    @Override
+    public synchronized void onImage(ClusterImage before, ClusterImage after, List<IndexedEntry> entries) {
+        received.accept(entries);
+        if (ended || after.index() < brokerEpoch.getAsLong() || !isOurHistory(after)) {
+            return;
+        }
+        boolean whole = entries == null || notCompared;
+        if (!keepTold(after, entries, whole)) {
+            return;
+        }
+        publish.accept(after, whole ? history.unknownTopics() : Removal.DELETE);
+        caughtUp.countDown();
+    }
+
+    /**
+     * Records how far the metadata was received, before a log is created: the topic of a log must never be newer
+     * than the recorded position. An image that was received as a whole may come from restored controllers, and
+     * would then remove topics that nobody has deleted, so its history is compared first. Returns false if the
+     * image must not be published, or not yet; the next image contains all its changes.
+     */
+    private boolean keepTold(ClusterImage after, List<IndexedEntry> entries, boolean whole) {
+        String problem = null;
+        try {
+            notCompared = whole && caughtUp.getCount() == 0;
+            if (notCompared) {
+                problem = history.compare();
+                notCompared = false;
+            }
+            if (problem == null && entries == null) {
+                EntryAt last = link.entryAt(after.index()).toCompletableFuture().get();
+                if (last.state() == EntryAt.State.THERE) {
+                    known.told(new IndexedEntry(after.index(), null, last.bytes()));
+                }
+            } else if (problem == null) {
+                known.told(entries.get(entries.size() - 1));
+            }
+            if (problem == null && (whole || entries.stream().anyMatch(ImageFeed::givesLogs))) {
+                known.keep(false);
+            }
+        } catch (ExecutionException e) {
+            LOG.info(
+                    "cannot read the last metadata entry from the controllers: {}",
+                    e.getCause().getMessage());
+            if (notCompared) {
+                return false;
+            }
+        } catch (IOException e) {
+            problem = "cannot write the last known metadata position: " + e;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        if (problem != null) {
+            ended = true;
+            fatal.accept(problem);
+        }
+        return problem == null;
+    }
+
+    private static boolean givesLogs(IndexedEntry indexed) {
+        return indexed.entry().records().stream()
+                .anyMatch(record -> record instanceof MetadataRecord.PartitionCreated
+                        || (record instanceof MetadataRecord.PartitionChanged changed && changed.replicas() != null));
+    }
+
+    /**
+     * Checks the history before anything in the image is applied: topics that this history does not contain would
+     * be removed.
+     */
+    private boolean isOurHistory(ClusterImage image) {
+        String problem = problem(() -> known.problemWithHistory(image.historyId()));
+        if (problem == null) {
+            return true;
+        }
+        ended = true;
+        if (caughtUp.getCount() > 0) {
+            refusal = problem;
+            caughtUp.countDown();
+        } else {
+            fatal.accept(problem);
+        }
+        return false;
+    }
+
+    /** The controllers may be restored from a snapshot while this broker runs. */
+    @Override
+    public boolean onRecovery(QuorumQuery.Recovery recovery, long index) {
+        String problem = problem(() -> known.problemWith(recovery, index));
+        if (problem != null) {
+            fatal.accept(problem);
+        }
+        return problem == null;
+    }
+
+    private static String problem(Judgement judgement) {
+        try {
+            return judgement.problem();
+        } catch (IOException e) {
+            return "cannot write the last known metadata position: " + e;
+        }
+    }
+
+    @Override
+    public synchronized void onFailure(RuntimeException cause) {
+        if (!ended) {
+            fatal.accept("cannot follow the metadata log: " + cause);
+        }
+    }
+
+    /**
+     * Ends publishing. No image is published after this method has returned, since that would reopen logs that are
+     * being closed.
+     */
+    synchronized void end() {
+        ended = true;
+    }
+}
