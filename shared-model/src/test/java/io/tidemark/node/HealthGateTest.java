@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may read the pages of a health port (U4.7, X16). */
+/** Tests the access to the pages of a health port (U4.7, X16). */
 @Tag("cluster")
 class HealthGateTest {
     private static final String HOST = "127.0.0.1";

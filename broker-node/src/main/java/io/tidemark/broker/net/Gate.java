@@ -32,10 +32,10 @@ import org.apache.kafka.common.security.auth.SslAuthenticationContext;
  * through until then (U1.5, U2.3). All state is confined to the event loop.
  */
 final class Gate extends ChannelInboundHandlerAdapter {
-    /** What the engine of one connection is taken to hold, with its buffers. */
+    /** An estimate of the memory of one TLS engine with its buffers. */
     private static final int ENGINE_BYTES = 48 << 10;
 
-    /** How often a mechanism is taken to copy a frame. */
+    /** An estimate of the number of copies that a SASL mechanism makes of a frame. */
     private static final int LOGIN_COPIES = 4;
 
     /** A client repeats ApiVersions only to find a version that the broker knows. */
@@ -234,8 +234,12 @@ final class Gate extends ChannelInboundHandlerAdapter {
         if (key == ApiKeys.API_VERSIONS.id && (login == null || earlyRequests++ < MAX_EARLY_REQUESTS)) {
             return true;
         }
-        String api = ApiKeys.hasId(key) ? ApiKeys.forId(key).toString() : "an unknown request";
         listener.counts.count(LoginCounts.Kind.FAILED);
+        if (key == ApiKeys.API_VERSIONS.id) {
+            throw new InvalidFrameException(
+                    "the client asks for ApiVersions more than " + MAX_EARLY_REQUESTS + " times without a login");
+        }
+        String api = ApiKeys.hasId(key) ? ApiKeys.forId(key).toString() : "an unknown request";
         throw new InvalidFrameException(
                 login == null
                         ? "the client sends " + api + ", but a controller's certificate may only ask for ApiVersions"

@@ -33,9 +33,10 @@ final class TlsHello extends ChannelDuplexHandler {
     /** Null once TLS has started. */
     private ByteBuf received = Unpooled.buffer(0);
 
-    /** Where the next record begins in {@link #received}, and how many bytes of the message the records before it have. */
+    /** The position of the next TLS record in {@link #received}. */
     private int nextRecord;
 
+    /** The bytes of the first message in the records before {@link #nextRecord}. */
     private int messageBytes;
 
     private boolean queued;

@@ -5,7 +5,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 
-/** What an operator needs to know about a certificate. */
+/** The facts about a certificate that the tools show to an operator. */
 record CertificateFacts(String subject, String issuer, List<String> names, String expires) {
     static CertificateFacts of(X509Certificate certificate) {
         try {

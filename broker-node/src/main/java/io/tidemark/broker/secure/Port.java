@@ -21,7 +21,7 @@ import org.apache.kafka.common.requests.SaslHandshakeRequest;
 import org.apache.kafka.common.requests.SaslHandshakeResponse;
 
 /**
- * What a port speaks, as a caller sees it (U7.4).
+ * Describes the protocol of a port from the view of a caller (U7.4).
  *
  * @param certificate the server's; null without TLS
  * @param tlsVersion "" without TLS, or if the handshake failed
