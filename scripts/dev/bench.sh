@@ -32,10 +32,10 @@
 #   tx-read     read_committed beside read_uncommitted, also with 10 % of the transactions aborted
 #   tx-coordinator  kill -9 of a transaction coordinator: longest time in which a producer commits nothing
 #   tls         throughput with 1000 B and one consumer, over SASL_SSL. This and the next five works run on clusters with
-#               mutual TLS between all nodes: TLS 1.3, AES-256-GCM, keys on P-256; clients log in with PLAIN
+#               mutual TLS between all nodes: TLS 1.3, AES-128-GCM, keys on P-256; clients log in with PLAIN
 #   tls-latency   latency over SASL_SSL
 #   tls-logins  1,000 full handshakes with a login in 10 s: CPU of the brokers, and the p99 of a client beside them
-#   tls-jdk     tls with ssl.engine=jdk, the engine that Kafka always uses
+#   tls-jdk     Tidemark with ssl.engine=jdk, beside Kafka's tls, which always uses that engine   (needs tls)
 #   acls        Tidemark only: tls with an authorizer and 10,000 ACLs, beside tls   (needs tls)
 #   quotas      Tidemark only: tls with quotas that are never reached, beside tls   (needs tls)
 #   bare        the limit: the same bytes through plain sockets and files (no cluster)
@@ -117,7 +117,9 @@ else
 fi
 is_wanted() { [[ " ${wanted[*]} " == *" $1 "* ]]; }
 ! is_wanted consume || is_wanted throughput || die "consume reads what throughput wrote: ask for both"
-! { is_wanted acls || is_wanted quotas; } || is_wanted tls || die "acls and quotas are compared with tls: ask for it too"
+for name in tls-jdk acls quotas; do
+  ! is_wanted "$name" || is_wanted tls || die "$name is compared with tls: ask for both"
+done
 ! is_wanted idle || is_wanted partitions || die "idle needs partitions: ask for both"
 
 # The warm-up writes 10 GB, three times on the disks: that fills the memory that is left, and gives both sides'
@@ -171,13 +173,15 @@ make_keys() {
 
 # Prints the settings that secure node $3 of target $1 for the works $2.
 secure_settings() {
-  local id=$3 port=$TIDEMARK_PORT listener
+  local id=$3 port=$TIDEMARK_PORT suites=TLS_AES_128_GCM_SHA256 listener
   [[ $1 != kafka* ]] || port=$KAFKA_PORT
+  # BoringSSL serves a listener only if all suites of TLS 1.3 are allowed. It prefers the first of these.
+  [[ $1 == kafka* ]] || suites+=,TLS_AES_256_GCM_SHA384,TLS_CHACHA20_POLY1305_SHA256
   cat <<END
 listener.security.protocol.map=CONTROLLER:SSL,NODES:SSL,CLIENTS:SASL_SSL
 controller.listener.names=CONTROLLER
 ssl.enabled.protocols=TLSv1.3
-ssl.cipher.suites=TLS_AES_256_GCM_SHA384
+ssl.cipher.suites=$suites
 ssl.keystore.type=PKCS12
 ssl.keystore.location=$work/keys/$id.p12
 ssl.keystore.password=benchmark
@@ -347,6 +351,7 @@ session() {
   else
     failed=yes
   fi
+  grep -hs -m 1 -o 'the listener CLIENTS encrypts with [^,(]*' "$work/$target/logs/node-1/node.log" || true
   destroy "$target"
 }
 
@@ -419,7 +424,7 @@ facts=(
   "throughput=acks=all idempotent batch.size=65536 linger.ms=5, 6 partitions, RF 3, min.insync.replicas 2"
   "latency=1,000 records/s of 1000 B, acks=all idempotent linger.ms=0, from the time a record was due"
   "faults=1,000 records/s of 220 B, acks=all idempotent linger.ms=0 request.timeout.ms=1000 delivery.timeout.ms=60000, retry and reconnect back-off 20..100 ms"
-  "secured=SASL_SSL with PLAIN, mutual TLS between nodes; TLS 1.3, TLS_AES_256_GCM_SHA384, ECDSA on P-256"
+  "secured=SASL_SSL with PLAIN, mutual TLS between nodes; TLS 1.3, TLS_AES_128_GCM_SHA256, ECDSA on P-256"
   "consumer=assign, defaults"
   "sizes=${sizes[*]}"
   "rounds=$rounds"
@@ -454,8 +459,8 @@ for ((round = 1; round <= rounds; round++)); do
     if [[ $target == tidemark ]]; then
       secured_session "$round" "$target" acls
       secured_session "$round" "$target" quotas
+      secured_session "$round" "$target" tls-jdk
     fi
-    secured_session "$round" "$target" tls-jdk
   done
 done
 for target in "${targets[@]}"; do

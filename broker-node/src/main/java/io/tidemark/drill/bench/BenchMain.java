@@ -153,7 +153,7 @@ public final class BenchMain implements Callable<Integer> {
                 new LargeTransactions(bootstrap).write(bytes(warmUpGb / 20), bytes(measuredGb / 2), figures);
             case "tx-read" -> new LargeTransactions(bootstrap).read(bytes(measuredGb / 2), figures);
             case "tx-coordinator" -> new SmallTransactions(bootstrap, servers, seconds).coordinatorKilled(figures);
-            case "tls" -> secured().throughput(figures);
+            case "tls" -> secured().throughput(figures, target.startsWith("kafka"));
             case "tls-latency" -> secured().latency(figures);
             case "tls-logins" -> secured().logins(figures);
             case "tls-jdk" -> secured().throughputWithJdkEngine(figures);

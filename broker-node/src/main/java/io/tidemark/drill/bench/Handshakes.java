@@ -84,6 +84,7 @@ final class Handshakes {
             context.init(null, trust, null);
             try (SSLSocket socket =
                     (SSLSocket) context.getSocketFactory().createSocket(Utils.getHost(broker), Utils.getPort(broker))) {
+                socket.setEnabledCipherSuites(new String[] {Login.SUITE});
                 socket.setTcpNoDelay(true);
                 socket.setSoTimeout(PATIENCE_MS);
                 call(socket, new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism("PLAIN"), (short) 1));

@@ -13,11 +13,16 @@ record Login(Map<String, Object> settings) {
     /** For a plain listener. */
     static final Login NONE = new Login(Map.of());
 
+    /** The suite that the servers of both targets use among each other, too. */
+    static final String SUITE = "TLS_AES_128_GCM_SHA256";
+
     /** Logs in with PLAIN over TLS. A user's name is also its password. */
     static Login of(String user, Path trusted) {
         return new Login(Map.of(
                 CommonClientConfigs.SECURITY_PROTOCOL_CONFIG,
                 "SASL_SSL",
+                SslConfigs.SSL_CIPHER_SUITES_CONFIG,
+                SUITE,
                 SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG,
                 "PEM",
                 SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG,

@@ -40,7 +40,8 @@ record SecuredWork(String bootstrap, Servers servers, Path trusted, long warmUp,
     private static final int ACLS = 10_000;
     private static final int ACLS_PER_REQUEST = 1_000;
 
-    void throughput(Figures figures) {
+    /** @param onlyJdkEngine true for Kafka, whose figures then also serve {@link #throughputWithJdkEngine} */
+    void throughput(Figures figures, boolean onlyJdkEngine) {
         figures.tell("the clients negotiate " + new Handshakes(bootstrap, USER, trusted).negotiated());
         Throughput.Outcome written = write();
         figures.add(Figure.TLS_THROUGHPUT, written.megabytesPerSecond());
@@ -48,6 +49,10 @@ record SecuredWork(String bootstrap, Servers servers, Path trusted, long warmUp,
         Consuming.Outcome read = read();
         figures.add(Figure.TLS_CONSUME, read.megabytesPerSecond());
         figures.add(Figure.TLS_CONSUME_CPU, read.cpuSecondsPerGb());
+        if (onlyJdkEngine) {
+            figures.add(Figure.JDK_CPU, written.cpuSecondsPerGb());
+            figures.add(Figure.JDK_CONSUME_CPU, read.cpuSecondsPerGb());
+        }
     }
 
     /** The same work has other targets if Tidemark's brokers use the JDK's engine, as Kafka's always do. */
