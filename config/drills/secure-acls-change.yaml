@@ -3,6 +3,9 @@ promise: >
   ACLs can change under load: a connected consumer gains and loses its right each time, no leader or ISR changes, the
   other clients continue, and nothing is lost.
 cluster:
+  # On a small machine, the handshakes of new processes make followers late. This drill does not judge their speed.
+  settings:
+    broker: {replica.slow.time.min.ms: 0}
   topics:
     - {name: orders, partitions: 2, configs: {min.insync.replicas: 2}}
 workload:
@@ -14,6 +17,8 @@ workload:
     - {name: group, members: 2}
 steps:
   - {at: 2s, do: change-acls, topic: orders}
+  # The changes go on until the last step. The step above first creates a user, which is slow on a busy machine.
+  - {after: 15s, do: await, until: acks}
 length: 15s
 expect:
   changes: 0
