@@ -2,9 +2,12 @@
 # clients and brokers. The bounds leave room for a busy machine.
 name: slow-disk-follower
 promise: >
-  A follower whose disk needs a tenth of a second for each write and sync leaves the ISR at once and returns when it
+  A follower whose disk needs 0.4 s for each write and sync leaves the ISR at once and returns when it
   is fast again: acks are late once, and nothing is lost.
 cluster:
+  # FUSE alone delays a write by more than the default of 100 ms now and then.
+  settings:
+    broker: {replica.slow.time.min.ms: 300}
   topics:
     - {name: orders, assignment: [[1, 2, 3], [2, 1, 3]], configs: {min.insync.replicas: 2}}
 workload:
@@ -13,11 +16,11 @@ workload:
   consumers:
     - {name: reader}
 steps:
-  - {at: 30s, do: slow-disk, node: 3, delay: 100ms, for: 12s}
+  - {at: 30s, do: slow-disk, node: 3, delay: 400ms, for: 12s}
 length: 44s
 expect:
   changes: {least: 4}
-  slowest-ack-ms: {most: 600}
+  slowest-ack-ms: {most: 800}
   p99-us: {most: 45000}
 expect-on-kafka:
   changes: 0
