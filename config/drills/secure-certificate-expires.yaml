@@ -3,7 +3,7 @@ promise: >
   A leader whose certificate expires is replaced, nothing acknowledged is lost, and it returns without a restart when
   it gets a new certificate.
 cluster:
-  # On a small machine, the handshakes of new processes make followers late. This drill does not judge their speed.
+  # On a small machine, new processes and the tools make followers late. This drill does not judge their speed.
   settings:
     broker: {replica.slow.time.min.ms: 0}
   topics:

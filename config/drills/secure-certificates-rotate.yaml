@@ -3,7 +3,7 @@ promise: >
   While the certificates of all nodes are replaced again and again, a killed leader and a killed active controller are
   replaced and return, and nothing acknowledged is lost.
 cluster:
-  # On a small machine, the handshakes of new processes make followers late. This drill does not judge their speed.
+  # On a small machine, new processes and the tools make followers late. This drill does not judge their speed.
   settings:
     broker: {replica.slow.time.min.ms: 0}
   topics:
