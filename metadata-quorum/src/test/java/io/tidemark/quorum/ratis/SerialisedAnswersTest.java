@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * X7, R10.5: a false controller with a stolen certificate answers with serialised objects. The caller is a process of
+ * X7: a false controller with a stolen certificate answers with serialised objects. The caller is a process of
  * its own, because the filter applies to a whole process.
  */
 @Tag("cluster")
