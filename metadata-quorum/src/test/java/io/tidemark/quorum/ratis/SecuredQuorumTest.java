@@ -8,14 +8,12 @@ import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.config.SecurityConfig;
 import io.tidemark.model.metadata.QuorumCommand;
-import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.TestNodes;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.Issued;
 import io.tidemark.tls.NodeIdentity;
 import io.tidemark.tls.TestIssuer;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,15 +22,11 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc.RaftClientProtocolServiceImplBase;
 import org.apache.ratis.thirdparty.io.grpc.Server;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,22 +157,16 @@ class SecuredQuorumTest {
     /** Asks a server with that certificate for the members; returns the number of its calls and the caller's error. */
     private String failureAt(Issued certificate) throws IOException {
         AtomicInteger calls = new AtomicInteger();
-        QuorumVoter voter = new QuorumVoter(101, TestNodes.HOST, FreePorts.next());
-        Server impostor = NettyServerBuilder.forAddress(new InetSocketAddress(voter.host(), voter.port()))
-                .sslContext(GrpcUtil.buildSslContextForServer(GrpcTlsConfig.newBuilder()
-                        .setSslProvider(SslProvider.JDK)
-                        .setKeyManager(nodes.certificates(certificate).keyManager())
-                        .build()))
-                .addService(new RaftClientProtocolServiceImplBase() {
+        Server impostor =
+                FalseController.start(nodes.certificates(certificate), new RaftClientProtocolServiceImplBase() {
                     @Override
                     public StreamObserver<RaftClientRequestProto> unordered(
                             StreamObserver<RaftClientReplyProto> answers) {
                         calls.incrementAndGet();
                         return super.unordered(answers);
                     }
-                })
-                .build()
-                .start();
+                });
+        QuorumVoter voter = new QuorumVoter(101, TestNodes.HOST, impostor.getPort());
         try (QuorumAdmin caller = new QuorumAdmin(
                 List.of(voter), "AAAAAAAAAAAAAAAAAAAAAA", QuorumRpc.GRPC, Optional.of(nodes.identity("broker-2")), 0)) {
             return caller.members().toString();

@@ -2,27 +2,22 @@ package io.tidemark.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.TestNodes;
 import io.tidemark.quorum.app.QuorumMain;
 import io.tidemark.tls.Operator;
 import java.io.IOException;
 import java.io.ObjectInputStream;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc.RaftClientProtocolServiceImplBase;
 import org.apache.ratis.thirdparty.io.grpc.Server;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,22 +66,14 @@ class SerialisedAnswersTest {
     }
 
     private Server impostor(TestNodes nodes) throws IOException {
-        return NettyServerBuilder.forAddress(new InetSocketAddress(TestNodes.HOST, FreePorts.next()))
-                .sslContext(GrpcUtil.buildSslContextForServer(GrpcTlsConfig.newBuilder()
-                        .setSslProvider(SslProvider.JDK)
-                        .setKeyManager(nodes.certificates("controller-101").keyManager())
-                        .build()))
-                .addService(new RaftClientProtocolServiceImplBase() {
-                    @Override
-                    public StreamObserver<RaftClientRequestProto> unordered(
-                            StreamObserver<RaftClientReplyProto> answers) {
-                        calls.incrementAndGet();
-                        answers.onError(GrpcUtil.wrapException(new Foreign()));
-                        return new NoRequests();
-                    }
-                })
-                .build()
-                .start();
+        return FalseController.start(nodes.certificates("controller-101"), new RaftClientProtocolServiceImplBase() {
+            @Override
+            public StreamObserver<RaftClientRequestProto> unordered(StreamObserver<RaftClientReplyProto> answers) {
+                calls.incrementAndGet();
+                answers.onError(GrpcUtil.wrapException(new Foreign()));
+                return new NoRequests();
+            }
+        });
     }
 
     private static final class NoRequests implements StreamObserver<RaftClientRequestProto> {
