@@ -35,8 +35,8 @@ final class HistoryCheck {
     /** True while a comparison of the metadata history is running or waits for its next attempt. */
     private final AtomicBoolean comparing = new AtomicBoolean();
     /**
-     * What to do with a log whose topic the controllers do not know. The log is deleted only if the topic was certainly
-     * deleted; otherwise it is set aside.
+     * The controllers may not know the topic of a log. The broker deletes that log only if the topic was certainly
+     * deleted, and otherwise sets it aside.
      */
     private volatile Removal unknownTopics = Removal.SET_ASIDE;
 

@@ -42,8 +42,8 @@ final class ImageFeed implements MetadataListener {
     private final Consumer<String> fatal;
     private final CountDownLatch caughtUp = new CountDownLatch(1);
     /**
-     * Why the first image belongs to another history, so that this broker must not follow it. Null if there is no
-     * problem.
+     * The reason if the first image belongs to another history, so that this broker must not follow it; otherwise
+     * null.
      */
     private volatile String refusal;
 
@@ -51,7 +51,7 @@ final class ImageFeed implements MetadataListener {
     /** True if an image was received as a whole and its history has not been compared yet. */
     private boolean notCompared;
 
-    /** @param publish receives each image, and what to do with the logs of topics that it does not contain */
+    /** @param publish receives each image, and the kind of removal for logs whose topics it does not contain */
     ImageFeed(
             KnownMetadata known,
             HistoryCheck history,
