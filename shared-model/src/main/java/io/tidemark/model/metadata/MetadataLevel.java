@@ -13,6 +13,7 @@ package io.tidemark.model.metadata;
  *         the controller's clock in answers to heartbeats; reports of replicas that are out of service or damaged;
  *         hand-overs of slow leaders
  * 3       ACLs, SCRAM credentials and client quotas
+ * 4       the comparison of logs after the loss of a whole ISR
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -25,7 +26,7 @@ public final class MetadataLevel {
     /** The lowest level that this version reads. */
     public static final int OLDEST = 1;
     /** The highest level that this version reads; new clusters start with it. */
-    public static final int LATEST = 3;
+    public static final int LATEST = 4;
 
     /** Records that finalize the level of another feature. */
     public static final int OTHER_FEATURES = 2;
