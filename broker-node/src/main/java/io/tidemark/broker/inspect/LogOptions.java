@@ -2,6 +2,7 @@ package io.tidemark.broker.inspect;
 
 import io.tidemark.broker.disk.RealDisk;
 import io.tidemark.broker.log.Disk;
+import io.tidemark.broker.log.LogFileNames;
 import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.log.PartitionFiles;
 import io.tidemark.model.codec.Json;
@@ -53,7 +54,7 @@ final class LogOptions {
             }
             String broker = nameOf(directory);
             for (String name : disk.list(directory).stream().sorted().toList()) {
-                Optional<LogName> log = LogName.parse(name);
+                Optional<LogName> log = LogFileNames.logOf(disk, directory.resolve(name));
                 if (log.isPresent() && isSelected(log.get())) {
                     found.add(open(broker, directory.resolve(name)));
                 }

@@ -154,19 +154,18 @@ public final class DataDirectory implements AutoCloseable {
         Set<LogName> missing = new TreeSet<>(recoveryPoints.keySet());
         missing.addAll(highWatermarks.keySet());
         missing.addAll(lastRun.syncedLogs());
+        Set<String> removed = new HashSet<>();
         for (String name : disk.list(root).stream().sorted().toList()) {
             Path path = root.resolve(name);
             if (name.endsWith(DELETED_SUFFIX)) {
-                // The name of the log, which may have dots itself, and the topic id, which has none.
-                missing.removeIf(
-                        log -> name.lastIndexOf('.') == log.toString().length() && name.startsWith(log.toString()));
+                removed.add(withoutTopicId(name));
                 disk.delete(path);
                 continue;
             }
-            Optional<LogName> logName = LogName.parse(name);
-            if (logName.isPresent()) {
+            if (LogName.parse(name).isPresent()) {
+                Optional<LogName> logName = LogFileNames.logOf(disk, path);
                 Optional<TopicId> topicId = PartitionMetadata.read(disk, path);
-                if (topicId.isPresent()) {
+                if (logName.isPresent() && topicId.isPresent()) {
                     PartitionId id =
                             new PartitionId(topicId.get(), logName.get().partition());
                     found.add(new FoundLog(logName.get(), id, path));
@@ -176,15 +175,25 @@ public final class DataDirectory implements AutoCloseable {
                     disk.delete(path);
                 } else {
                     unidentified.add(path);
-                    missing.add(logName.get());
+                    logName.ifPresent(missing::add);
                 }
             }
         }
+        missing.removeIf(log -> removed.contains(withoutTopicId(removedName(log, TopicId.ZERO))));
         doubted.addAll(missing);
         found.stream()
                 .map(FoundLog::name)
                 .filter(lastRun.syncedLogs()::contains)
                 .forEach(syncedLogs::add);
+    }
+
+    private static String removedName(LogName log, TopicId topicId) {
+        return LogFileNames.of(log, "." + topicId + DELETED_SUFFIX);
+    }
+
+    /** The name of the log may have dots itself; the topic id has none. */
+    private static String withoutTopicId(String removedName) {
+        return removedName.substring(0, removedName.lastIndexOf('.') + 1);
     }
 
     /**
@@ -323,30 +332,31 @@ public final class DataDirectory implements AutoCloseable {
      * nothing to lose.
      */
     public OpenedLog createLog(LogName name, PartitionId id, LogSettings settings) throws IOException {
-        Path directory = root.resolve(name.toString());
+        Path directory = LogFileNames.directory(root, name);
         synchronized (this) {
             Check.that(loading, "startLoading comes before the first log");
             // A new log must not inherit what is stored for an earlier topic of the same name.
             forget(name);
             if (unidentified.remove(directory)) {
-                setAside(directory, name + UNIDENTIFIED_SUFFIX);
+                setAside(directory, name, UNIDENTIFIED_SUFFIX);
             }
         }
         Check.that(!disk.exists(directory), "a partition directory is created once: %s", directory);
         index.deleteLog(id);
         disk.addDirectory(directory);
         PartitionMetadata.write(disk, directory, id.topicId());
+        LogFileNames.keepTopic(disk, directory, name);
         return recover(new FoundLog(name, id, directory), settings, LogRecovery.Known.NEW);
     }
 
     /**
      * Renames the directory of a log and keeps its records. Returns the new path, which ends in a number if
-     * {@code name} is taken.
+     * the name with that suffix is taken.
      */
-    private Path setAside(Path directory, String name) throws IOException {
-        Path aside = root.resolve(name);
+    private Path setAside(Path directory, LogName name, String suffix) throws IOException {
+        Path aside = root.resolve(LogFileNames.of(name, suffix));
         for (int i = 2; disk.exists(aside); i++) {
-            aside = root.resolve(name + i);
+            aside = root.resolve(LogFileNames.of(name, suffix + i));
         }
         disk.rename(directory, aside);
         LOG.warn("renamed {} to {}; delete it when you no longer need its data", directory, aside.getFileName());
@@ -540,7 +550,7 @@ public final class DataDirectory implements AutoCloseable {
      * {@link #deleteRemoved} later; otherwise the next start deletes it.
      */
     public synchronized Path removeLog(FoundLog log) throws IOException {
-        Path renamed = root.resolve(log.name() + "." + log.id().topicId() + DELETED_SUFFIX);
+        Path renamed = root.resolve(removedName(log.name(), log.id().topicId()));
         disk.delete(renamed);
         disk.rename(log.directory(), renamed);
         forget(log.name());
@@ -554,7 +564,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public synchronized Path setLogAside(FoundLog log, boolean damaged) throws IOException {
         String suffix = damaged ? DAMAGED_SUFFIX : UNKNOWN_SUFFIX;
-        Path renamed = setAside(log.directory(), log.name() + "." + log.id().topicId() + suffix);
+        Path renamed = setAside(log.directory(), log.name(), "." + log.id().topicId() + suffix);
         forget(log.name());
         index.deleteLog(log.id());
         return renamed;
@@ -568,7 +578,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Deletes the remains of a {@link #createLog} that failed, so that the name can be used again in this run. */
     public synchronized void discardUnfinished(LogName name) throws IOException {
         Check.that(!open.containsKey(name), "only what was never a log is discarded: %s", name);
-        Path directory = root.resolve(name.toString());
+        Path directory = LogFileNames.directory(root, name);
         if (disk.exists(directory)) {
             disk.delete(directory);
         }

@@ -106,7 +106,7 @@ public final class LogStore {
             return;
         }
         log.abandon();
-        DataDirectory.FoundLog found = new DataDirectory.FoundLog(name, id, root.resolve(name.toString()));
+        DataDirectory.FoundLog found = new DataDirectory.FoundLog(name, id, LogFileNames.directory(root, name));
         if (removal != Removal.DELETE) {
             directory.setLogAside(found, removal == Removal.DAMAGED);
             free(name);

@@ -60,7 +60,7 @@ public final class PartitionFiles implements AutoCloseable {
 
     /** The high watermark that the broker has stored last; empty if there is none, or if this is no broker's directory. */
     public OptionalLong storedHighWatermark() throws IOException {
-        Optional<LogName> name = LogName.parse(directory.getFileName().toString());
+        Optional<LogName> name = LogFileNames.logOf(disk, directory);
         Path root = directory.toAbsolutePath().getParent();
         if (name.isEmpty() || root == null) {
             return OptionalLong.empty();
