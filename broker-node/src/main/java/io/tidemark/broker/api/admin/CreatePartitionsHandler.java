@@ -55,12 +55,15 @@ final class CreatePartitionsHandler implements ApiHandler {
                 refuse(change, topic, Errors.INVALID_REQUEST, "the request names the topic twice");
             } else if (!Topic.isValid(topic.name())) {
                 refuse(change, topic, Errors.UNKNOWN_TOPIC_OR_PARTITION, "invalid topic name");
-            } else if (topic.name().equals(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
+            } else if (Topic.isInternal(topic.name())) {
                 refuse(
                         change,
                         topic,
                         Errors.INVALID_PARTITIONS,
-                        "more partitions would move transactional ids away from their state"); // T2.1
+                        topic.name()
+                                + " keeps its number of partitions: with more of them, groups and transactional ids"
+                                + " would be looked up in partitions that do not hold their state. To spread the load,"
+                                + " reassign its partitions"); // T2.1
             } else if (topic.count() <= 0) {
                 refuse(change, topic, Errors.INVALID_PARTITIONS, "the new number of partitions must be positive");
             } else if (topic.assignments() != null

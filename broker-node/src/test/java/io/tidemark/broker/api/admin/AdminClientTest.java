@@ -198,6 +198,17 @@ class AdminClientTest {
     }
 
     @Test
+    void internalTopicsGetNoMorePartitions() throws Exception {
+        for (String topic : List.of("__consumer_offsets", "__transaction_state", "__share_group_state")) {
+            admin.createTopics(List.of(new NewTopic(topic, 2, (short) 1))).all().get();
+            assertThat(failure(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(3)))
+                            .all()))
+                    .isInstanceOf(InvalidPartitionsException.class)
+                    .hasMessageStartingWith(topic + " keeps its number of partitions");
+        }
+    }
+
+    @Test
     void validateOnlyCreatesNothing() throws Exception {
         admin.createTopics(List.of(new NewTopic("v", 2, (short) 1)), new CreateTopicsOptions().validateOnly(true))
                 .all()
