@@ -14,8 +14,10 @@
 #   --from N      the first seed (1); from 1000000000 on, the topics are compacted; from 2000000000 on, bits flip;
 #                 from 3000000000 on, machines become slow instead; from 4000000000 on, clients use transactions in
 #                 short runs; from 5000000000 on, in runs of the usual length beside the usual clients;
-#                 from 6000000000 on, one plot of transactions is the only fault
+#                 from 6000000000 on, one plot of transactions is the only fault; from 7000000000 on, each seed draws
+#                 slow machines, transactions and compaction independently
 #   --transactions  the same as --from 4000000000
+#   --mixed       the same as --from 7000000000
 #   --each        prints a line for each seed
 #   --events N    events to show of a failed seed's trace (60)
 #   --no-build    uses the classes of the last build
@@ -67,6 +69,7 @@ while [[ $# -gt 0 ]]; do
       shift
       ;;
     --transactions) options+=(--from 4000000000) ;;
+    --mixed) options+=(--from 7000000000) ;;
     --each) options+=(--each true) ;;
     --no-build) build= ;;
     explore) explore=1 ;;

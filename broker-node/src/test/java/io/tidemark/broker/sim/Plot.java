@@ -78,7 +78,9 @@ enum Plot {
 
     /** Returns the plot that is the only fault of this seed; null if there is none. */
     static Plot ofSeed(long seed) {
-        return seed < FIRST_SEED ? null : values()[(int) ((seed - FIRST_SEED) / SEEDS_EACH % values().length)];
+        return seed < FIRST_SEED || seed >= Mix.FIRST_SEED
+                ? null
+                : values()[(int) ((seed - FIRST_SEED) / SEEDS_EACH % values().length)];
     }
 
     /** False for the plots that need a healthy cluster, and so are never combined with other faults. */

@@ -22,6 +22,7 @@ final class Simulation {
     private static final long HEAL_AT = 56 * SECOND;
     private static final long BRIEF_HEAL_AT = 11 * SECOND;
     private static final long PLOT_HEAL_AT = 17 * SECOND;
+    private static final long MIX_HEAL_AT = 30 * SECOND;
     /** Longer than a message can be late. */
     private static final long WRITE_AFTER_HEAL = 4 * SECOND;
 
@@ -93,6 +94,9 @@ final class Simulation {
     long compactedAway;
 
     private final long seed;
+    /** Null unless the seed draws its features. */
+    private final Mix mix;
+
     private final EventQueue queue = new EventQueue();
     private final Trace trace = new Trace(queue);
     private final Chance chance;
@@ -133,18 +137,23 @@ final class Simulation {
 
     private Simulation(long seed, Trial trial, UnaryOperator<Profile> change) {
         this.seed = seed;
+        this.mix = Mix.of(seed);
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
         Plot plot = Plot.ofSeed(seed);
-        this.healAt = plot != null ? PLOT_HEAL_AT : brief() ? BRIEF_HEAL_AT : HEAL_AT;
-        this.transactions = seed < TRANSACTIONS_FROM
+        this.healAt = mix != null ? MIX_HEAL_AT : plot != null ? PLOT_HEAL_AT : brief() ? BRIEF_HEAL_AT : HEAL_AT;
+        this.transactions = seed < TRANSACTIONS_FROM || (mix != null && !mix.transactions())
                 ? null
                 : new TransactionalWork(
                         this,
                         plot == null ? TransactionProfile.of(chance.fork()) : TransactionProfile.of(plot),
                         chance.fork());
         Profile drawn = Profile.of(chance.fork(), compacts() || decays());
-        drawn = slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn;
+        if (mix != null) {
+            drawn = mix.adapt(drawn, chance.fork());
+        } else {
+            drawn = slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn;
+        }
         this.profile = change.apply(plot == null ? drawn : drawn.quiet().withMinIsr(2));
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
@@ -182,7 +191,7 @@ final class Simulation {
 
     /** True for the short runs with transactions, which leave the checks of fetches (I14) to the other seeds. */
     boolean brief() {
-        return seed >= TRANSACTIONS_FROM && seed < MIXED_FROM || seed >= Plot.FIRST_SEED;
+        return seed >= TRANSACTIONS_FROM && seed < MIXED_FROM || (seed >= Plot.FIRST_SEED && mix == null);
     }
 
     boolean compacts(String topic) {
@@ -191,6 +200,9 @@ final class Simulation {
 
     /** True if the topics of the clients are compacted. */
     boolean compacts() {
+        if (mix != null) {
+            return mix.compacted();
+        }
         if (transactions != null) {
             return transactions.profile().compacted();
         }
@@ -202,7 +214,7 @@ final class Simulation {
     }
 
     boolean slows() {
-        return seed >= SLOW_FROM && seed < TRANSACTIONS_FROM;
+        return mix != null ? mix.slow() : seed >= SLOW_FROM && seed < TRANSACTIONS_FROM;
     }
 
     boolean faultsGoOn() {

@@ -1,0 +1,27 @@
+package io.tidemark.broker.sim;
+
+/**
+ * The features that a seed from {@link #FIRST_SEED} on combines. Each is drawn independently of the others, whereas the
+ * ranges below have fixed combinations.
+ *
+ * @param slow true if machines become slow, and leaders look for slow replicas
+ * @param compacted true if the topics of the clients are compacted
+ */
+record Mix(boolean slow, boolean transactions, boolean compacted) {
+    static final long FIRST_SEED = 7_000_000_000L;
+
+    /** Returns null for the seeds below {@link #FIRST_SEED}. */
+    static Mix of(long seed) {
+        if (seed < FIRST_SEED) {
+            return null;
+        }
+        Chance chance = new Chance(seed * 0xD1B54A32D192ED03L).fork();
+        return new Mix(chance.oneIn(2), chance.oneIn(2), chance.oneIn(2));
+    }
+
+    /** Adapts the drawn profile to these features. Transactions replace most other clients in two of three seeds. */
+    Profile adapt(Profile drawn, Chance chance) {
+        Profile profile = slow && chance.oneIn(2) ? drawn.calmer(chance.oneIn(2)) : drawn;
+        return transactions && !chance.oneIn(3) ? profile.smaller() : profile;
+    }
+}
