@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Derives producers, unstable transactions and aborted transactions from the batches of one log, and stores them in
@@ -16,6 +18,8 @@ import java.util.Optional;
  * compaction do not get them. No snapshot is stored meanwhile, so that a replay after the repair reads them (G3.12).
  */
 public final class LogTransactions {
+    private static final Logger LOG = LoggerFactory.getLogger(LogTransactions.class);
+
     /** The aborted list may be wrong from {@code from} up to the end of the damaged offsets. */
     private record Doubt(long from, OffsetRange damaged) {}
 
@@ -45,7 +49,7 @@ public final class LogTransactions {
     static LogTransactions replay(PartitionId id, SegmentList segments, OffsetIndex index, long end, long highWatermark)
             throws IOException {
         long first = segments.first().base();
-        Optional<OffsetIndex.Snapshot> snapshot = index.newestSnapshot(id, end).filter(at -> at.offset() >= first);
+        Optional<OffsetIndex.Snapshot> snapshot = startOfReplay(id, segments, index, end);
         Optional<ProducerStates> kept = snapshot.flatMap(found -> ProducerStates.fromBytes(found.states()));
         LogTransactions state = new LogTransactions(id, index, kept.orElseGet(ProducerStates::new));
         state.replayedTo = kept.isPresent() ? snapshot.get().offset() : first;
@@ -62,6 +66,28 @@ public final class LogTransactions {
         }
         state.replayTo(end, segments);
         return state;
+    }
+
+    /**
+     * Returns the newest snapshot, unless it is of an earlier version: then all segments must be read. A snapshot at
+     * the base of the first segment serves in any version, since no marker of the log lies before it.
+     */
+    private static Optional<OffsetIndex.Snapshot> startOfReplay(
+            PartitionId id, SegmentList segments, OffsetIndex index, long end) throws IOException {
+        long first = segments.first().base();
+        Optional<OffsetIndex.Snapshot> newest = index.newestSnapshot(id, end);
+        if (newest.isPresent()
+                && newest.get().offset() > first
+                && !ProducerStates.vouchesForAborted(newest.get().states())) {
+            if (segments.first() != segments.active()) {
+                LOG.info(
+                        "{} was indexed by another version: reading its segments once to find aborted transactions",
+                        segments.directory());
+            }
+            index.deleteSnapshots(id, first + 1, Long.MAX_VALUE);
+            newest = index.newestSnapshot(id, first);
+        }
+        return newest.filter(at -> at.offset() >= first);
     }
 
     private void replayTo(long end, SegmentList segments) throws IOException {

@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
  * which ones a marker aborts. Uses no clock, file or thread.
  */
 public final class ProducerStates {
-    private static final byte VERSION = 2;
+    private static final byte VERSION = 3;
     private static final int BATCH_BYTES = 4 + 4 + 8 + 8 + 8;
 
     private final Map<Long, ProducerState> byId;
@@ -221,12 +221,20 @@ public final class ProducerStates {
         return out.array();
     }
 
+    /**
+     * T3.15: true if the index had every transaction that was aborted before this snapshot. The brokers that wrote
+     * version 1 replicated markers without noting them, and those that wrote version 2 continued such snapshots.
+     */
+    static boolean vouchesForAborted(byte[] snapshot) {
+        return snapshot.length > 0 && snapshot[0] == VERSION;
+    }
+
     /** Reads what {@link #toBytes} returned. Returns nothing if the bytes are malformed: the states can be rebuilt. */
     public static Optional<ProducerStates> fromBytes(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
             byte version = in.get();
-            if (version != 1 && version != VERSION) {
+            if (version < 1 || version > VERSION) {
                 return Optional.empty();
             }
             int producers = in.getInt();
@@ -251,8 +259,7 @@ public final class ProducerStates {
                     states.unstable.opened(open, id);
                 }
             }
-            // The brokers that wrote version 1 refused transactions.
-            if (version == VERSION) {
+            if (version > 1) {
                 states.newestAborted = in.getLong();
                 states.unstable.readEnded(in);
             }

@@ -31,7 +31,7 @@ final class TransactionalLog {
         open(LogRecovery.Known.NEW);
     }
 
-    private void open(LogRecovery.Known known) throws IOException {
+    void open(LogRecovery.Known known) throws IOException {
         log = LogRecovery.open(disk, index, LogRig.ID, DIRECTORY, SETTINGS, known, (synced, end) -> {})
                 .log();
     }
