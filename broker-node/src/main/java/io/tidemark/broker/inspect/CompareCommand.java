@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Compares the replicas of partitions by the digests of their batches (G3.11). */
+/** Compares the replicas of partitions by the digests of their batches, or by their records if they are compacted (G3.11). */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
             "checksum and size of each batch. Compares the offsets that all replicas have, up to the lowest high",
             "watermark that their brokers have stored. Ends with status 1 if any replicas differ.",
             "",
-            "Not for compacted topics: each broker compacts its own replica."
+            "Each broker compacts its own replica, so compacted logs are read and compared record by record. A replica",
+            "may lack a record only if that was aborted, has no key, or is replaced by a later one of its key."
         },
         footer = {"", "Example:", "  log.sh compare orders"})
 final class CompareCommand implements Callable<Integer> {
@@ -87,23 +88,34 @@ final class CompareCommand implements Callable<Integer> {
     private boolean compare(String partition, List<ReplicaFiles> replicas) throws IOException {
         long from = 0;
         long end = to >= 0 ? to : Long.MAX_VALUE;
+        long logStart = 0;
+        boolean compacted = false;
         for (ReplicaFiles replica : replicas) {
+            logStart = Math.max(logStart, replica.files().storedLogStart());
+            compacted |= replica.files().compactedTo() > 0;
             from = Math.max(from, first(replica.files()));
             if (to < 0) {
                 end = Math.min(end, replica.files().storedHighWatermark().orElse(Long.MAX_VALUE));
             }
         }
-        long lowest = from;
-        long highest = end;
-        List<Reading> readings = replicas.stream()
-                .map(replica -> new Reading(replica, lowest, highest))
-                .toList();
-        String difference = difference(readings);
-        report(partition, from, readings, difference);
+        Comparison result = compacted
+                ? new RecordComparison(replicas, Math.max(from, logStart), end).run()
+                : compareBatches(replicas, from, end);
+        report(partition, replicas.size(), result);
         for (ReplicaFiles replica : replicas) {
             replica.files().close();
         }
-        return difference == null;
+        return result.difference() == null;
+    }
+
+    private static Comparison compareBatches(List<ReplicaFiles> replicas, long from, long end) throws IOException {
+        List<Reading> readings = replicas.stream()
+                .map(replica -> new Reading(replica, from, end))
+                .toList();
+        String difference = difference(readings);
+        Map<String, Object> digests = new LinkedHashMap<>();
+        readings.forEach(reading -> digests.put(reading.replica.broker(), reading.digest.value()));
+        return new Comparison(from, difference, digests);
     }
 
     /** The base offset of the first batch; 0 if there is none. */
@@ -149,22 +161,21 @@ final class CompareCommand implements Callable<Integer> {
                         batch.baseOffset(), batch.lastOffset(), batch.leaderEpoch(), batch.sizeInBytes(), batch.crc());
     }
 
-    private void report(String partition, long from, List<Reading> readings, String difference) {
-        Map<String, Object> digests = new LinkedHashMap<>();
-        readings.forEach(reading -> digests.put(reading.replica.broker(), reading.digest.value()));
+    private void report(String partition, int replicas, Comparison result) {
+        String difference = result.difference();
         if (options.json()) {
             Map<String, Object> row = new LinkedHashMap<>();
             row.put("partition", partition);
-            row.put("from", from);
+            row.put("from", result.from());
             row.put("same", difference == null);
             row.put("difference", difference);
-            row.put("digests", digests);
+            row.put("digests", result.digests());
             options.row(row);
             return;
         }
         options.out()
                 .println(partition + ": "
-                        + (difference == null ? readings.size() + " replicas agree" : "DIFFERENT: " + difference)
-                        + " from offset " + from + " on, " + digests);
+                        + (difference == null ? replicas + " replicas agree" : "DIFFERENT: " + difference)
+                        + " from offset " + result.from() + " on, " + result.digests());
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.broker.log;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Iterator;
 
@@ -61,6 +62,16 @@ public final class BatchCursor {
             }
         }
         return null;
+    }
+
+    /** Reads all bytes of the batch that {@link #next} has just returned, and verifies its checksum. */
+    public ByteBuffer bytes(Batch batch) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(batch.header().sizeInBytes());
+        segment.file().read(bytes, batch.position());
+        if (!BatchHeader.checksumMatches(bytes.clear(), 0, bytes.capacity())) {
+            throw new DamagedLogException(segment.path(), "wrong checksum at position " + batch.position());
+        }
+        return bytes;
     }
 
     private void open(Segment opened) throws IOException {

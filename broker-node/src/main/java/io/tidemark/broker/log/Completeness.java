@@ -39,12 +39,29 @@ final class Completeness {
             return;
         }
         try {
-            for (String[] fields : CheckpointText.parse(disk.read(path), 3)) {
-                offsets = new Offsets(Long.parseLong(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2]));
-            }
+            offsets = read(disk, path);
         } catch (CheckpointText.Malformed | NumberFormatException e) {
             LOG.warn("{} is damaged: the log counts as compacted up to its high watermark {}", path, highWatermark);
             store(new Offsets(highWatermark, 0, 0));
+        }
+    }
+
+    private static Offsets read(Disk disk, Path path) throws IOException {
+        Offsets read = Offsets.NONE;
+        for (String[] fields : CheckpointText.parse(disk.read(path), 3)) {
+            read = new Offsets(Long.parseLong(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2]));
+        }
+        return read;
+    }
+
+    /** Returns {@link #completeFrom} of a log that is not open, and changes nothing. */
+    static long storedIn(Disk disk, Path directory) throws IOException {
+        Path path = directory.resolve(FILE);
+        try {
+            Offsets stored = disk.exists(path) ? read(disk, path) : Offsets.NONE;
+            return Math.max(stored.cleanedTo, stored.copyTo);
+        } catch (CheckpointText.Malformed | NumberFormatException e) {
+            throw new IOException(path + " is damaged: restart its broker, which writes it anew", e);
         }
     }
 

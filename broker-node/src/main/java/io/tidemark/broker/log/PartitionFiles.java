@@ -60,15 +60,28 @@ public final class PartitionFiles implements AutoCloseable {
 
     /** The high watermark that the broker has stored last; empty if there is none, or if this is no broker's directory. */
     public OptionalLong storedHighWatermark() throws IOException {
+        return stored(DataDirectory.HIGH_WATERMARKS);
+    }
+
+    /** The log start offset that the broker has stored last; 0 if there is none. */
+    public long storedLogStart() throws IOException {
+        return stored(DataDirectory.LOG_STARTS).orElse(0);
+    }
+
+    /** The offset below which compaction may have removed records; 0 if the log was never compacted. */
+    public long compactedTo() throws IOException {
+        return Completeness.storedIn(disk, directory);
+    }
+
+    private OptionalLong stored(String checkpoint) throws IOException {
         Optional<LogName> name = LogFileNames.logOf(disk, directory);
         Path root = directory.toAbsolutePath().getParent();
         if (name.isEmpty() || root == null) {
             return OptionalLong.empty();
         }
-        Long mark = new OffsetCheckpoint(disk, root.resolve(DataDirectory.HIGH_WATERMARKS))
-                .read()
-                .get(name.get());
-        return mark == null ? OptionalLong.empty() : OptionalLong.of(mark);
+        Long offset =
+                new OffsetCheckpoint(disk, root.resolve(checkpoint)).read().get(name.get());
+        return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
     }
 
     /** Reads the headers of the batches that end above {@code from}. */
