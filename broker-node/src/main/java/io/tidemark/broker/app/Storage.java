@@ -5,10 +5,12 @@ import io.tidemark.broker.disk.RealDisk;
 import io.tidemark.broker.disk.RocksDbIndex;
 import io.tidemark.broker.health.RecoveryProgress;
 import io.tidemark.broker.health.SlowMachine;
+import io.tidemark.broker.log.Boot;
 import io.tidemark.broker.log.DataDirectory;
 import io.tidemark.broker.log.Disk;
 import io.tidemark.broker.log.LogSettings;
 import io.tidemark.broker.log.OpenedLog;
+import io.tidemark.broker.log.SyncNotes;
 import io.tidemark.model.metadata.QuorumCommand.LogRef;
 import io.tidemark.model.metadata.SeatReport;
 import java.io.IOException;
@@ -59,8 +61,9 @@ final class Storage {
     static Storage open(Path root, LogSettings settings, RecoveryProgress progress, SlowMachine machine)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
-        Disk disk = new RealDisk(machine::wrote, machine::synced);
-        String boot = BootEvidence.of(root);
+        Boot boot = BootEvidence.of(root);
+        // The tiny writes of the notes must not count as the speed of the disk.
+        Disk disk = new SyncNotes(new RealDisk(), root, boot).watch(new RealDisk(machine::wrote, machine::synced));
         DataDirectory directory = DataDirectory.open(
                 disk,
                 root,
@@ -87,7 +90,7 @@ final class Storage {
                         ? "a clean shutdown"
                         : directory.sameBoot()
                                 ? "a crash of the process"
-                                : "a restart of the machine, a failed sync or a first start",
+                                : "a restart of the machine, a new mount, a failed sync or a first start",
                 doubted.isEmpty()
                         ? ""
                         : "; records may be missing in " + some(doubted)

@@ -47,7 +47,7 @@ public final class DataDirectory implements AutoCloseable {
     private final Disk disk;
     private final Path root;
     private final OffsetIndex index;
-    private final String bootEvidence;
+    private final Boot boot;
     private final OptionalLong cleanBrokerEpoch;
     private final boolean sameBoot;
     private final RunEvidence lastRun;
@@ -80,17 +80,16 @@ public final class DataDirectory implements AutoCloseable {
     private final List<Path> unidentified = new ArrayList<>();
     private boolean loading;
 
-    private DataDirectory(Disk disk, Path root, OffsetIndex index, String bootEvidence, String runId)
-            throws IOException {
+    private DataDirectory(Disk disk, Path root, OffsetIndex index, Boot boot, String runId) throws IOException {
         this.disk = disk;
         this.root = root;
         this.index = index;
-        this.bootEvidence = bootEvidence;
+        this.boot = boot;
         this.cleanBrokerEpoch = CleanShutdownFile.read(disk, root);
         this.lastRun = RunEvidence.read(disk, root);
         this.doubted = new TreeSet<>(lastRun.doubted());
         this.runId = runId;
-        this.sameBoot = !bootEvidence.isEmpty() && lastRun.boot().equals(bootEvidence);
+        this.sameBoot = boot.continues(lastRun.boot());
         this.highWatermarkFile = new OffsetCheckpoint(disk, root.resolve(HIGH_WATERMARKS));
         this.recoveryPointFile = new OffsetCheckpoint(disk, root.resolve(RECOVERY_POINTS));
         this.logStartFile = new OffsetCheckpoint(disk, root.resolve(LOG_STARTS));
@@ -106,15 +105,20 @@ public final class DataDirectory implements AutoCloseable {
      * Reads the directory {@code root}, which must exist, and deletes what is left of removed partitions. Damaged
      * checkpoints are rebuilt, with a warning (R9.25).
      *
-     * @param bootEvidence names this boot of the kernel and the mount of the directory; empty if unknown
      * @param runId differs from that of any other run
      */
-    public static DataDirectory open(Disk disk, Path root, OffsetIndex index, String bootEvidence, String runId)
+    public static DataDirectory open(Disk disk, Path root, OffsetIndex index, Boot boot, String runId)
             throws IOException {
-        DataDirectory directory = new DataDirectory(disk, root, index, bootEvidence, runId);
+        DataDirectory directory = new DataDirectory(disk, root, index, boot, runId);
         directory.listLogs();
         directory.rebuildCheckpoints();
         return directory;
+    }
+
+    /** The same for a file system whose instance is unknown; see {@link Boot#mount}. */
+    public static DataDirectory open(Disk disk, Path root, OffsetIndex index, String mount, String runId)
+            throws IOException {
+        return open(disk, root, index, new Boot(mount, ""), runId);
     }
 
     /**
@@ -220,7 +224,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public String evidence(boolean synced) {
         String since = RegisterBroker.SINCE + lineage(synced);
-        return synced ? RegisterBroker.SYNCED + since : bootEvidence.isEmpty() ? "" : bootEvidence + since;
+        return synced ? RegisterBroker.SYNCED + since : boot.mount().isEmpty() ? "" : boot.mount() + since;
     }
 
     private String lineage(boolean synced) {
@@ -407,7 +411,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private void writeEvidence(boolean synced, long brokerEpoch) throws IOException {
         Set<LogName> some = synced ? Set.of() : syncedLogs;
-        write(new RunEvidence(bootEvidence, lineage(synced), synced, brokerEpoch, doubted, some));
+        write(new RunEvidence(boot, lineage(synced), synced, brokerEpoch, doubted, some));
     }
 
     private void write(RunEvidence evidence) throws IOException {

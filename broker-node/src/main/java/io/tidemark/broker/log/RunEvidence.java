@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
  * the kernel's boot and the mount of the directory; empty if unknown
  * the run since which nothing was lost here
  * "synced" if that run acknowledged only synced records
+ * instance N     the instance of the file system, if known
  * epoch N        the broker epoch under which the directory was last used
  * doubted LOG    one line for each log that may miss records, until a controller has judged it
  * synced LOG     one line for each log of which everything acknowledged is synced, although that run acknowledged
@@ -27,11 +28,12 @@ import org.slf4j.LoggerFactory;
  * Versions before metadata level 2 read only the first three lines.
  */
 record RunEvidence(
-        String boot, String lineage, boolean synced, long brokerEpoch, Set<LogName> doubted, Set<LogName> syncedLogs) {
+        Boot boot, String lineage, boolean synced, long brokerEpoch, Set<LogName> doubted, Set<LogName> syncedLogs) {
     static final String FILE = "boot-evidence";
 
     private static final Logger LOG = LoggerFactory.getLogger(RunEvidence.class);
     private static final String SYNCED = "synced";
+    private static final String INSTANCE = "instance ";
     private static final String EPOCH = "epoch ";
     private static final String DOUBTED = "doubted ";
     private static final String SYNCED_LOG = "synced ";
@@ -43,7 +45,7 @@ record RunEvidence(
 
     /** Proves nothing: no log counts as intact. */
     static RunEvidence unknown(long brokerEpoch) {
-        return new RunEvidence("", "", false, brokerEpoch, Set.of(), Set.of());
+        return new RunEvidence(Boot.UNKNOWN, "", false, brokerEpoch, Set.of(), Set.of());
     }
 
     static RunEvidence read(Disk disk, Path directory) throws IOException {
@@ -60,11 +62,14 @@ record RunEvidence(
             return unknown(-1);
         }
         long epoch = -1;
+        String instance = "";
         Set<LogName> doubted = new TreeSet<>();
         Set<LogName> syncedLogs = new TreeSet<>();
         for (String line : lines) {
             if (line.matches(EPOCH + "\\d{1,18}")) {
                 epoch = Long.parseLong(line.substring(EPOCH.length()));
+            } else if (line.startsWith(INSTANCE)) {
+                instance = line.substring(INSTANCE.length());
             } else if (line.startsWith(DOUBTED)) {
                 LogName.parse(line.substring(DOUBTED.length())).ifPresent(doubted::add);
             } else if (line.startsWith(SYNCED_LOG)) {
@@ -72,7 +77,7 @@ record RunEvidence(
             }
         }
         return new RunEvidence(
-                lines[0],
+                new Boot(lines[0], instance),
                 lines.length > 1 ? lines[1] : "",
                 lines.length > 2 && lines[2].equals(SYNCED),
                 epoch,
@@ -87,7 +92,10 @@ record RunEvidence(
 
     /** Durable on return. */
     void write(Disk disk, Path directory) throws IOException {
-        List<String> lines = new ArrayList<>(List.of(boot, lineage, synced ? SYNCED : ""));
+        List<String> lines = new ArrayList<>(List.of(boot.mount(), lineage, synced ? SYNCED : ""));
+        if (!boot.instance().isEmpty()) {
+            lines.add(INSTANCE + boot.instance());
+        }
         if (brokerEpoch >= 0) {
             lines.add(EPOCH + brokerEpoch);
         }

@@ -68,9 +68,7 @@ final class DiskTrouble implements SimDisk.Faults {
 
     @Override
     public void before(SimDisk.Operation operation, Path path, int bytes) throws IOException {
-        // No broker can know of a failed sync if its process died before it could record that (docs/SIMULATION.md).
-        boolean recordsFailedSync = failed && operation == SimDisk.Operation.DELETE && path.endsWith("boot-evidence");
-        if (!recordsFailedSync && endAfter > 0 && --endAfter == 0) {
+        if (endAfter > 0 && --endAfter == 0) {
             endAfter = -1;
             Machine.Crash kind = endAs;
             end = new ProcessEnd(() -> machine.crash(kind));

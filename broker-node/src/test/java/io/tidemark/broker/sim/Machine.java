@@ -1,7 +1,10 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.broker.log.Boot;
+import io.tidemark.broker.log.Disk;
 import io.tidemark.broker.log.MemoryOffsetIndex;
 import io.tidemark.broker.log.SimDisk;
+import io.tidemark.broker.log.SyncNotes;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 
 /** The parts of a broker that outlive its process: disk, index, and boot of the operating system. */
 public final class Machine {
@@ -31,6 +35,9 @@ public final class Machine {
     private final Simulation sim;
     private final int id;
     private final SimDisk disk;
+    /** Holds the notes of syncs, whose writes do not count as operations that faults can hit. */
+    private final SimDisk notes = new SimDisk(new Random(0));
+
     private final MemoryOffsetIndex index = new MemoryOffsetIndex();
     private final Chance chance;
     private final DiskTrouble trouble;
@@ -81,8 +88,13 @@ public final class Machine {
         return sim;
     }
 
-    String bootEvidence() {
-        return "machine " + id + " boot " + boots;
+    Boot boot() {
+        return new Boot("machine " + id + " boot " + boots, "");
+    }
+
+    /** Returns the disk for a process that starts. */
+    Disk watchedDisk() throws IOException {
+        return new SyncNotes(notes, ROOT, boot()).watch(disk);
     }
 
     /** Returns the broker's process; null if it is down. */

@@ -269,7 +269,7 @@ public final class Process {
 
     private void open() throws IOException {
         directory =
-                DataDirectory.open(machine.disk(), Machine.ROOT, machine.index(), machine.bootEvidence(), incarnation);
+                DataDirectory.open(machine.watchedDisk(), Machine.ROOT, machine.index(), machine.boot(), incarnation);
         boolean synced = sim.profile().log().disk().synced();
         previousEpoch = directory.cleanBrokerEpoch().orElse(-1);
         directory.startLoading();
