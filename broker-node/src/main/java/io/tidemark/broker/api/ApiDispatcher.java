@@ -125,7 +125,8 @@ public final class ApiDispatcher implements CallHandler {
         } else if (!request.isValid()) {
             call.respond(request.getErrorResponse(0, Errors.INVALID_REQUEST.exception()));
         } else if (isMeantForAnother(request.data())) {
-            call.respond(request.getErrorResponse(0, Errors.REBOOTSTRAP_REQUIRED.exception()));
+            // Kafka's consumer would wait forever on an open connection that was meant for its coordinator.
+            call.respondAndClose(request.getErrorResponse(0, Errors.REBOOTSTRAP_REQUIRED.exception()));
         } else {
             int level = image.get().level();
             if (offered.metadataLevel() != level) {

@@ -71,6 +71,14 @@ public interface Call extends Frame {
      */
     boolean respond(AbstractResponse response);
 
+    /**
+     * Sends the response as the last one, and closes the connection. Later requests are not handled. Called by the
+     * handler, before it returns.
+     */
+    default void respondAndClose(AbstractResponse response) {
+        respond(response);
+    }
+
     /** Completes the call without sending a byte (Produce with acks=0). Returns the same as {@link #respond}. */
     boolean respondEmpty();
 

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.ReferenceCountUtil;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves one client connection: hands over requests as they arrive and sends responses in the order of the requests.
+ * A request that depends on an earlier one is postponed until that one is answered, and later requests stay behind it.
  * Stops reading while too many requests are outstanding, or while there is no memory for the next one. A request is
  * outstanding until its response has been written to the socket, so a client that does not read its responses is not
  * read either. All state is confined to the event loop.
@@ -47,6 +49,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     private boolean held;
     /** Runs when all requests have been answered; null if nothing waits for that. */
     private Runnable whenAnswered;
+    /** The newest call, while it has not been handed over (R4.60); else null. */
+    private ConnectionCall postponed;
+    /** The call whose answer the postponed one waits for; null if none is postponed. */
+    private ConnectionCall awaited;
+    /** The call whose response ends the connection; null if there is none. */
+    private ConnectionCall closing;
 
     private ChannelHandlerContext context;
     private InetAddress clientAddress;
@@ -64,7 +72,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     private long unsentBytes;
     /** Null if this connection has never been muted. */
     private Mute mute;
-    /** True if the client has closed the connection while a mute held its last requests back. */
+    /** True if the client has closed the connection while its last requests were held back. */
     private boolean inputEnded;
 
     private volatile boolean closed;
@@ -140,6 +148,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         if (mute != null) {
             mute.cancel();
         }
+        if (postponed != null) {
+            postponed.handled();
+            postponed = null;
+        }
         calls.forEach(ConnectionCall::dropAnswer);
         calls.clear();
     }
@@ -150,7 +162,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
             return;
         }
         if (mute == null) {
-            mute = new Mute(context.channel(), () -> host.execute(() -> letGo(0, 0)));
+            outliveInput();
+            mute = new Mute(context.channel(), () -> host.execute(this::resume));
         }
         mute.lastFor(ms);
         paused = true;
@@ -161,13 +174,36 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         return mute != null && mute.lasts();
     }
 
-    /** Only a connection that has been muted outlives the end of its input; see {@link Mute}. */
+    /**
+     * A producer with acks=0 may close its connection while its last requests are held back. Netty would then close the
+     * channel, and those records would be lost.
+     */
+    private void outliveInput() {
+        context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    }
+
+    private boolean holdsRequestsBack() {
+        return postponed != null || paused && reader.unfinished();
+    }
+
+    /** True if no further request may be taken from the reader now. */
+    private boolean stopped() {
+        return paused || held || postponed != null || closing != null;
+    }
+
+    /** Closes the connection once the response to this call is sent, and hands over no further request. */
+    void closeAfter(ConnectionCall call) {
+        closing = call;
+        readOrNot();
+    }
+
+    /** The end of the input is reported only after {@link #outliveInput}. */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             inputEnded = true;
             reader.reserveDecrypted();
-            if (!paused || !reader.unfinished() || budget.overdrawn()) {
+            if (!holdsRequestsBack() || budget.overdrawn()) {
                 ctx.close();
             }
         }
@@ -237,7 +273,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         }
         delivering = true;
         try {
-            while (!closed && !paused && !held) {
+            if (postponed != null && !closed && !muted() && awaited.ready()) {
+                handOverInTurn(postponed);
+            }
+            while (!closed && !stopped()) {
                 ByteBuf frame = reader.next();
                 if (frame == null) {
                     break;
@@ -250,9 +289,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
             delivering = false;
             if (closed) {
                 reader.close();
-            } else if (inputEnded && !(paused && reader.unfinished())) {
+            } else if (inputEnded && !holdsRequestsBack()) {
                 context.close();
-            } else if (reader.missing() > 0 && hungry == null && !paused && !held) {
+            } else if (reader.missing() > 0 && hungry == null && !stopped()) {
                 awaitMemory();
             }
         }
@@ -266,7 +305,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
 
     private void retry(FrameBudget source) {
         hungry = null;
-        if (closed || paused || held) {
+        if (closed || stopped()) {
             // The connection asks for memory again when it resumes reading.
             if (source != budget) {
                 budget.favourEnds();
@@ -283,7 +322,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
 
     private void readOrNot() {
         if (!closed && !inputEnded) {
-            context.channel().config().setAutoRead(!paused && !held && hungry == null);
+            context.channel().config().setAutoRead(!stopped() && hungry == null);
         }
     }
 
@@ -301,6 +340,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         }
         calls.add(call);
         hold(1, call.bytes());
+        handOverInTurn(call);
+    }
+
+    /** Hands over the newest call, or postpones it. */
+    private void handOverInTurn(ConnectionCall call) {
+        awaited = call.newestNeededOf(calls);
+        postponed = awaited == null ? null : call;
+        if (postponed != null) {
+            outliveInput();
+            readOrNot();
+            return;
+        }
         try {
             handler.handle(call);
         } catch (Exception e) {
@@ -328,6 +379,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
             return;
         }
         hold(0, call.answerBytes());
+        if (call == awaited) {
+            host.execute(this::resume); // not at once: the caller may be in the middle of a partition's work
+        }
         while (!calls.isEmpty() && calls.peekFirst().ready()) {
             write(calls.pollFirst());
         }
@@ -349,7 +403,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         for (Object part : parts) {
             last = context.write(part);
         }
-        last.addListener(new Sent(bytes));
+        last.addListener(call == closing ? ChannelFutureListener.CLOSE : new Sent(bytes));
         if (!unflushed) {
             unflushed = true;
             host.written(this);
@@ -382,6 +436,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         outstandingBytes += bytes;
         if (!paused && full()) {
             paused = true;
+            readOrNot();
+        }
+    }
+
+    /** Called when a mute has ended, or the awaited call has been answered. */
+    private void resume() {
+        if (!closed) {
+            paused = full() || muted();
+            deliver();
             readOrNot();
         }
     }

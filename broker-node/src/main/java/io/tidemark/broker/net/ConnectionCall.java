@@ -6,6 +6,8 @@ import io.netty.util.IllegalReferenceCountException;
 import io.tidemark.broker.access.Decisions;
 import io.tidemark.broker.access.Rights;
 import java.net.InetAddress;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -22,6 +24,7 @@ final class ConnectionCall implements Call {
     private final int bytes;
     private final RequestHeader header;
     private final AbstractRequest body;
+    private final RequestOrder order;
     private final AtomicBoolean answered = new AtomicBoolean();
     /**
      * The encoded response. Null until the response is given, empty if nothing is to be sent. Used on the event loop
@@ -40,6 +43,18 @@ final class ConnectionCall implements Call {
         this.bytes = frame.readableBytes();
         this.header = parsed.header();
         this.body = parsed.body();
+        this.order = new RequestOrder(body);
+    }
+
+    /** Returns the newest of the other calls that is unanswered and that this one depends on; null if there is none. */
+    ConnectionCall newestNeededOf(Deque<ConnectionCall> calls) {
+        for (Iterator<ConnectionCall> newestFirst = calls.descendingIterator(); newestFirst.hasNext(); ) {
+            ConnectionCall earlier = newestFirst.next();
+            if (earlier != this && !earlier.ready() && order.dependsOn(earlier.order)) {
+                return earlier;
+            }
+        }
+        return null;
     }
 
     /**
@@ -114,6 +129,12 @@ final class ConnectionCall implements Call {
         }
         onLoop(new Answered(this, response));
         return true;
+    }
+
+    @Override
+    public void respondAndClose(AbstractResponse response) {
+        connection.closeAfter(this);
+        respond(response);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.tidemark.broker.net;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelOption;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -18,9 +17,6 @@ final class Mute {
     Mute(Channel channel, Runnable onEnd) {
         this.channel = channel;
         this.onEnd = onEnd;
-        // A producer with acks=0 may close its connection while its last requests are held back. Netty would then
-        // close the channel, and those records would be lost.
-        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 
     /** Makes the mute last for at least that time from now. Throttle times overlap; they do not add up. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.net.NetSettings;
+import io.tidemark.broker.net.RawClient;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Endpoint;
@@ -20,9 +21,12 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -62,6 +66,21 @@ class SwappedPortsTest {
             }
         }
         assertThat(writtenTo).containsExactly(2);
+    }
+
+    @Test
+    void connectionIsClosedAfterRebootstrapRequired() throws Exception {
+        ApiVersionsRequestData forAnother = new ApiVersionsRequestData()
+                .setClientSoftwareName("c")
+                .setClientSoftwareVersion("1")
+                .setClusterId(TestApis.CLUSTER_ID)
+                .setNodeId(2);
+        ApiVersionsRequest request = new ApiVersionsRequest(forAnother, (short) 5);
+        try (TestBroker broker = new TestBroker();
+                RawClient client = new RawClient(broker.port)) {
+            assertThat(client.call(request).errorCounts()).containsOnlyKeys(Errors.REBOOTSTRAP_REQUIRED);
+            assertThat(client.closedByPeer()).isTrue();
+        }
     }
 
     /** Acknowledges every write and records which broker received it. */

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.loop.HostedLoop;
 import io.tidemark.model.MonoTime;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -40,6 +42,7 @@ class ConnectionTest {
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final List<Call> calls = new CopyOnWriteArrayList<>();
     private NetServer server;
+    private int port;
 
     @AfterEach
     void stop() {
@@ -49,7 +52,8 @@ class ConnectionTest {
 
     private RawClient serve(NetSettings settings, CallHandler handler) throws IOException {
         server = new NetServer(settings, failures::add);
-        return new RawClient(server.bind(ListenerSettings.plaintext("L", "127.0.0.1", 0), handler));
+        port = server.bind(ListenerSettings.plaintext("L", "127.0.0.1", 0), handler);
+        return new RawClient(port);
     }
 
     private static ApiVersionsRequest ping() {
@@ -75,6 +79,68 @@ class ConnectionTest {
                 assertThat(((ApiVersionsResponse) client.receive(ping(), i)).throttleTimeMs())
                         .isEqualTo(i);
             }
+        }
+    }
+
+    @Test
+    void r4_60_fetchAndTheRequestsBehindItWaitForEveryEarlierProduce() throws Exception {
+        try (RawClient client = serve(NetSettings.defaults(1), calls::add)) {
+            sendTogether(client, produce((short) -1, records(1)), produce((short) -1, records(1)), fetch(), ping());
+            await().until(() -> calls.size() >= 2);
+            calls.get(1).respondEmpty();
+            awaitTheLoop();
+            assertThat(calls).hasSize(2);
+
+            calls.get(0).respondEmpty();
+
+            await().until(() -> calls.size() == 4);
+            assertThat(calls.get(2).body()).isInstanceOf(FetchRequest.class);
+        }
+    }
+
+    @Test
+    void postponedRequestsAreHandledAfterTheirClientHasClosed() throws Exception {
+        try (RawClient client = serve(NetSettings.defaults(1), calls::add)) {
+            sendTogether(client, produce((short) 0, records(1)), fetch(), produce((short) 0, records(1)));
+            await().until(() -> !calls.isEmpty());
+        }
+        awaitTheLoop();
+        assertThat(calls).hasSize(1);
+
+        calls.get(0).respondEmpty();
+
+        await().until(() -> calls.size() == 3 && !calls.get(0).connectionOpen());
+    }
+
+    @Test
+    void postponedRequestThatFillsTheConnectionIsHandedOverAfterAMute() throws Exception {
+        try (RawClient client = serve(new NetSettings(1, 1 << 20, 2, 1 << 20), calls::add)) {
+            sendTogether(client, produce((short) -1, records(1)), fetch());
+            await().until(() -> !calls.isEmpty());
+            server.loops().get(0).execute(() -> {
+                calls.get(0).mute(50);
+                calls.get(0).respondEmpty();
+            });
+            await().until(() -> calls.size() == 2);
+        }
+    }
+
+    private static void sendTogether(RawClient client, AbstractRequest... requests) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        for (AbstractRequest request : requests) {
+            bytes.writeBytes(client.frame(request));
+        }
+        client.send(bytes.toByteArray());
+    }
+
+    /** Returns when the only event loop has accepted and read another connection, and so has done its earlier work. */
+    private void awaitTheLoop() throws IOException {
+        int before = calls.size();
+        try (RawClient other = new RawClient(port)) {
+            other.send(ping());
+            await().until(() -> calls.size() > before);
+            calls.remove(before).respond(pong(0));
+            other.receive();
         }
     }
 
