@@ -20,6 +20,9 @@ import java.util.function.Consumer;
  * its effects. Called on the partition loop only, from work of the partition.
  */
 final class ParticipantHost {
+    /** R5.11: the timeout of a Produce is meant for replication, so even one of 0 leaves time to ask the coordinator. */
+    private static final long LEAST_WAIT_MS = 1_000;
+
     private final OpenPartition partition;
     private final BiConsumer<Marker, Consumer<ErrorCode>> ownMarkers;
     private final Map<Long, Consumer<ErrorCode>> waiting = new HashMap<>(0);
@@ -86,8 +89,9 @@ final class ParticipantHost {
     void await(TransactionalWrite write, Producer producer, int firstSequence, Consumer<ErrorCode> then) {
         long token = partition.loop().nextToken();
         waiting.put(token, then);
+        long deadlineMs = Math.max(write.deadlineMs(), partition.loop().now().ms() + LEAST_WAIT_MS);
         tell(new ParticipantEvent.BatchWaits(
-                token, write.transactionalId(), producer, write.newClient(), firstSequence, write.deadlineMs()));
+                token, write.transactionalId(), producer, write.newClient(), firstSequence, deadlineMs));
     }
 
     void tell(ParticipantEvent event) {

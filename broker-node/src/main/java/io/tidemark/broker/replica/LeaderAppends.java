@@ -8,6 +8,9 @@ import io.tidemark.model.metadata.ErrorCode;
  * acknowledged: with acks=0 and 1 once written, with acks=all once the high watermark has passed them.
  */
 final class LeaderAppends {
+    /** R5.11: a request that waits for no other replica has at least this long, whatever its timeout. */
+    static final long OWN_WRITE_MS = 1_000;
+
     private final LeaderState leader;
     private final LogView log;
     private final ClientLease lease;
@@ -42,12 +45,12 @@ final class LeaderAppends {
                     current ? refused.message() : ClientLease.RAN_OUT,
                     effects);
         } else if (request.verdict() instanceof ProducerVerdict.Duplicate duplicate) {
-            await(request, duplicate.lastOffset() + 1, duplicate.firstOffset(), effects);
+            await(request, duplicate.lastOffset() + 1, duplicate.firstOffset(), nowMs, effects);
         } else {
             long base = log.stagedEnd();
             log.stage(base + request.offsets());
             effects.add(new Effect.Stage(request.token(), base, leader.leaderEpoch()));
-            await(request, base + request.offsets(), base, effects);
+            await(request, base + request.offsets(), base, nowMs, effects);
         }
     }
 
@@ -60,10 +63,11 @@ final class LeaderAppends {
                 : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     }
 
-    private void await(ReplicaEvent.ProduceRequested request, long required, long base, Effects effects) {
+    private void await(ReplicaEvent.ProduceRequested request, long required, long base, long nowMs, Effects effects) {
         // B25: a leader that is about to hand over acknowledges only what its successor has.
         if (request.acks() == -1 || request.acks() == 1 && leader.handOver() != null) {
-            waiters.awaitMark(request.token(), required, base, request.deadlineMs());
+            long earliestMs = leader.isr().maximalSize() == 1 ? nowMs + OWN_WRITE_MS : Long.MIN_VALUE;
+            waiters.awaitMark(request.token(), required, base, Math.max(request.deadlineMs(), earliestMs));
             if (required <= log.highWatermark()) {
                 markReached(effects);
             }

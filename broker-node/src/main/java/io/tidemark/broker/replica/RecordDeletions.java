@@ -38,7 +38,8 @@ final class RecordDeletions {
             effects.add(new Effect.StoreLogStart(target));
             watchers.startMoved(effects);
         }
-        waiters.await(request.token(), target, request.deadlineMs());
+        long earliestMs = leader.followers().isEmpty() ? nowMs + LeaderAppends.OWN_WRITE_MS : Long.MIN_VALUE;
+        waiters.await(request.token(), target, Math.max(request.deadlineMs(), earliestMs));
         answerReached(effects);
     }
 

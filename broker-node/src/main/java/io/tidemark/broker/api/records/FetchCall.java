@@ -55,6 +55,7 @@ final class FetchCall {
 
     private boolean done;
     private boolean answerNow;
+    private boolean misdirected;
     private PartitionLoop.Timer timer;
     private long deadlineMs;
     /**
@@ -273,6 +274,7 @@ final class FetchCall {
     void refused(FetchSession.Partition partition, FetchResponseData.PartitionData row) {
         home.tally().add(Counted.FAILED_FETCHES, 1);
         partition.notWatched();
+        misdirected |= LeaderHints.isDue(row);
         answerNow(partition, row);
     }
 
@@ -319,6 +321,9 @@ final class FetchCall {
         home.tally().add(Counted.REASSIGNMENT_BYTES_OUT, answer.bytesForAdded());
         home.tally().add(session.isFollower() ? Counted.REPLICATION_BYTES_OUT : Counted.BYTES_OUT, answer.bytes());
         FetchResponse response = answer.take(session);
+        if (misdirected) {
+            LeaderHints.add(response.data(), request.version(), reader.image(), call.listenerName());
+        }
         finish();
         call.respond(response);
     }

@@ -5,52 +5,98 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Names the current leader to a producer that has sent records to another broker (R5.13, KIP-951). The producer then
- * retries at once, instead of waiting for {@code retry.backoff.ms} and for new metadata.
+ * Names the current leader to a client that has asked another broker, or in an old leader epoch (R5.13, KIP-951). The
+ * client then retries at once, instead of waiting for {@code retry.backoff.ms} and for new metadata.
  */
 final class LeaderHints {
-    private static final short FIRST_VERSION = 10;
+    private static final short FIRST_PRODUCE_VERSION = 10;
+    private static final short FIRST_FETCH_VERSION = 16;
+
+    /** @param rack null if the broker has none */
+    private record Leader(int id, int epoch, Endpoint endpoint, String rack) {}
 
     private LeaderHints() {}
 
     /** @param listener the listener on which the request arrived */
     static void add(ProduceResponseData response, short version, ClusterImage image, String listener) {
-        if (version < FIRST_VERSION) {
+        if (version < FIRST_PRODUCE_VERSION) {
             return;
         }
         for (ProduceResponseData.TopicProduceResponse rows : response.responses()) {
             TopicState topic = new TopicLookup(image).topic(rows.name(), rows.topicId());
             for (ProduceResponseData.PartitionProduceResponse row : rows.partitionResponses()) {
-                if (topic != null && row.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()) {
-                    add(response, row, topic.partition(row.index()), image, listener);
+                boolean due = row.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code();
+                Leader leader = due ? leader(topic, row.index(), image, listener) : null;
+                if (leader != null) {
+                    add(response, row, leader);
                 }
             }
         }
     }
 
     private static void add(
-            ProduceResponseData response,
-            ProduceResponseData.PartitionProduceResponse row,
-            PartitionState state,
-            ClusterImage image,
-            String listener) {
-        BrokerState leader = state == null || !state.hasLeader() ? null : image.broker(state.leader());
-        Endpoint endpoint = leader == null || leader.fenced() ? null : leader.endpoint(listener);
-        if (endpoint == null) {
-            return;
-        }
-        row.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(state.leaderEpoch());
+            ProduceResponseData response, ProduceResponseData.PartitionProduceResponse row, Leader leader) {
+        row.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
         if (response.nodeEndpoints().find(leader.id()) == null) {
             response.nodeEndpoints()
                     .add(new ProduceResponseData.NodeEndpoint()
                             .setNodeId(leader.id())
-                            .setHost(endpoint.host())
-                            .setPort(endpoint.port())
-                            .setRack(leader.rack().isEmpty() ? null : leader.rack()));
+                            .setHost(leader.endpoint().host())
+                            .setPort(leader.endpoint().port())
+                            .setRack(leader.rack()));
         }
+    }
+
+    /** True if the row has an error with which the leader is named. */
+    static boolean isDue(FetchResponseData.PartitionData row) {
+        return row.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()
+                || row.errorCode() == Errors.FENCED_LEADER_EPOCH.code();
+    }
+
+    /** @param listener the listener on which the request arrived */
+    static void add(FetchResponseData response, short version, ClusterImage image, String listener) {
+        if (version < FIRST_FETCH_VERSION) {
+            return;
+        }
+        for (FetchResponseData.FetchableTopicResponse rows : response.responses()) {
+            TopicState topic = new TopicLookup(image).topic(rows.topic(), rows.topicId());
+            for (FetchResponseData.PartitionData row : rows.partitions()) {
+                Leader leader = isDue(row) ? leader(topic, row.partitionIndex(), image, listener) : null;
+                if (leader != null) {
+                    add(response, row, leader);
+                }
+            }
+        }
+    }
+
+    private static void add(FetchResponseData response, FetchResponseData.PartitionData row, Leader leader) {
+        row.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
+        if (response.nodeEndpoints().find(leader.id()) == null) {
+            response.nodeEndpoints()
+                    .add(new FetchResponseData.NodeEndpoint()
+                            .setNodeId(leader.id())
+                            .setHost(leader.endpoint().host())
+                            .setPort(leader.endpoint().port())
+                            .setRack(leader.rack()));
+        }
+    }
+
+    /** Returns null if the partition has no leader that the client can reach. {@code topic} may be null. */
+    private static Leader leader(TopicState topic, int partition, ClusterImage image, String listener) {
+        PartitionState state = topic == null ? null : topic.partition(partition);
+        BrokerState broker = state == null || !state.hasLeader() ? null : image.broker(state.leader());
+        Endpoint endpoint = broker == null || broker.fenced() ? null : broker.endpoint(listener);
+        return endpoint == null
+                ? null
+                : new Leader(
+                        broker.id(),
+                        state.leaderEpoch(),
+                        endpoint,
+                        broker.rack().isEmpty() ? null : broker.rack());
     }
 }

@@ -21,6 +21,9 @@ import org.apache.kafka.common.requests.FetchRequest;
  * the loop of the connection.
  */
 final class PartitionLook extends PartitionRows.Visit implements ReadSink {
+    /** From this version on clients know KAFKA_STORAGE_ERROR. */
+    private static final short STORAGE_ERROR_VERSION = 6;
+
     private final FetchCall fetch;
     private final FetchSession.Partition partition;
     private final FetchSession.Want want;
@@ -157,7 +160,10 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
 
     @Override
     public void refused(ErrorCode error, long highWatermark, long logStart) {
-        FetchResponseData.PartitionData row = row(Errors.forCode(error.clientCode()), highWatermark, logStart);
+        Errors code = Errors.forCode(error.clientCode());
+        boolean known = code != Errors.KAFKA_STORAGE_ERROR || fetch.request().version() >= STORAGE_ERROR_VERSION;
+        FetchResponseData.PartitionData row =
+                row(known ? code : Errors.NOT_LEADER_OR_FOLLOWER, highWatermark, logStart);
         fetch.home().execute(() -> fetch.refused(partition, row));
     }
 

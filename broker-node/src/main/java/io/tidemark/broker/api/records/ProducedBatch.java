@@ -1,6 +1,7 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.log.RecordCursor;
 import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.ClientBatch;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.UnsupportedCompressionTypeException;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -32,6 +34,8 @@ import org.apache.kafka.storage.internals.log.RecordValidationException;
 final class ProducedBatch implements ClientBatch {
     private static final int LENGTH_AT = 8;
     private static final int MAGIC_AT = 16;
+    /** From this version of Produce on a batch may be compressed with zstd. */
+    private static final short ZSTD_VERSION = 7;
     /**
      * Validation creates an object for each record, some 64 MB for this many. Only a compressed batch of tiny records
      * can exceed the limit; Kafka's producer splits it when it receives the error.
@@ -103,6 +107,11 @@ final class ProducedBatch implements ClientBatch {
             throw new CorruptRecordException("the batch's checksum does not match its data");
         }
         BatchHeader header = BatchHeader.read(buffer, buffer.position());
+        if ((header.attributes() & RecordCursor.CODEC_BITS) == CompressionType.ZSTD.id
+                && call.body().version() < ZSTD_VERSION) {
+            throw new UnsupportedCompressionTypeException("zstd needs version " + ZSTD_VERSION
+                    + " of Produce or a later one; upgrade the client, or use another compression.type");
+        }
         call.retainFrame();
         return new ProducedBatch(name, records, header, call, outcome);
     }

@@ -64,6 +64,10 @@ final class SessionReader implements Watcher {
         return session;
     }
 
+    ClusterImage image() {
+        return image.get();
+    }
+
     boolean byId() {
         return byId;
     }
