@@ -54,7 +54,7 @@ final class ServedApis {
         LoginApis.register(apis);
         RecordApis.register(apis, publisher::image, partitions, fetches);
         TransactionApis.handlers(context, transactions, groups::partitionOf).forEach(apis::register);
-        GroupApis.register(apis, publisher::image, config.nodeId(), groups, transactions::partitionOf);
+        GroupApis.register(apis, publisher::image, config.nodeId(), groups, transactions::partitionOf, context.level());
         AdminApis.registerLogDirs(apis, partitions, node.path(), blocking);
         AdminApis.register(
                 apis,

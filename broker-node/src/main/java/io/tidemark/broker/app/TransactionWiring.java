@@ -1,15 +1,16 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.controllers.InternalTopic;
-import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.coordinator.ProducerIdSource;
 import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.TransactionLevel;
 import io.tidemark.broker.group.Groups;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.peer.PeerConnection;
 import io.tidemark.broker.peer.PeerSecurity;
 import io.tidemark.broker.peer.PeerSettings;
+import io.tidemark.broker.quorum.QuorumLink;
 import io.tidemark.broker.transaction.TransactionSettings;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.TransactionConfig;
@@ -36,7 +37,7 @@ final class TransactionWiring {
             LongSupplier brokerEpoch,
             Supplier<ClusterImage> image,
             Partitions partitions,
-            QuorumPort quorum,
+            QuorumLink quorum,
             Groups groups,
             NetServer server,
             PeerSecurity security) {
@@ -66,6 +67,7 @@ final class TransactionWiring {
                 image,
                 partitions,
                 new ProducerIdSource(quorum, config.nodeId(), brokerEpoch),
+                new TransactionLevel(config.nodeId(), image, quorum, quorum),
                 topic::create,
                 groups::endTransaction,
                 (loop, endpoint) -> PeerConnection.open(server.loops().get(loop.index()), endpoint, peers),

@@ -15,8 +15,8 @@ public interface QuorumMembership {
     CompletionStage<MembersAnswer> members();
 
     /**
-     * The highest metadata level that each voter can read; 0 for a voter that does not answer, or whose version is too
-     * old to say. Fails if no active controller answers in time.
+     * The highest metadata level that each voter can read; 0 for a voter that does not answer.
+     * Fails if no active controller answers in time.
      */
     CompletionStage<Map<Integer, Integer>> voterLevels();
 }

@@ -27,6 +27,8 @@ import java.util.function.Consumer;
  * that partition: loads it, passes it events, and carries out its effects. Called on the partition loop only.
  */
 public final class CoordinatorHost implements MarkListener {
+    private static final long RAISE_AGAIN_MS = 2_000;
+
     private final TransactionContext context;
     private final PartitionLoop loop;
     private final PartitionHost partition;
@@ -34,6 +36,7 @@ public final class CoordinatorHost implements MarkListener {
     private final int epoch;
     private final StateLoader loader;
     private final EarliestTimer timer;
+    private final EarliestTimer levelTimer;
     private final Map<Long, Consumer<Answer>> requests = new HashMap<>();
 
     /** Null before the load has ended, and after the leader epoch has. */
@@ -58,6 +61,7 @@ public final class CoordinatorHost implements MarkListener {
         this.epoch = image.partition(partition.id()).leaderEpoch();
         this.loader = new StateLoader(context, loop, partition, epoch, this::loaded);
         this.timer = new EarliestTimer(loop, () -> tell(new CoordinatorEvent.Tick()));
+        this.levelTimer = new EarliestTimer(loop, this::requireLevel);
     }
 
     void start() {
@@ -125,7 +129,15 @@ public final class CoordinatorHost implements MarkListener {
     @Override
     public void reached(long offset) {
         highWatermark = offset;
+        requireLevel();
         tell(new CoordinatorEvent.HighWatermarkMoved(offset));
+    }
+
+    /** T1.5: records in the log show that an earlier version has served transactions, perhaps below their level. */
+    private void requireLevel() {
+        if (highWatermark > 0 && !retired && !context.level().require()) {
+            levelTimer.noLaterThan(loop.now().ms() + RAISE_AGAIN_MS);
+        }
     }
 
     @Override
@@ -134,6 +146,7 @@ public final class CoordinatorHost implements MarkListener {
         retired = true;
         coordinator = null;
         timer.cancel();
+        levelTimer.cancel();
         if (former != null) {
             former.step(loop.now(), context.wallTime(), new CoordinatorEvent.Resigned())
                     .forEach(this::carryOut);

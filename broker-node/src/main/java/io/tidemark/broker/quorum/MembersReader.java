@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.codec.UnreadableException;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumQuery.Members;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
@@ -110,8 +111,10 @@ final class MembersReader implements AutoCloseable {
                     ? 0
                     : QueryCodec.decodeLevels(reply.getMessage().getContent().toByteArray())
                             .latest();
-        } catch (UnreadableException | QueryCodec.QueryFailedException e) {
-            // A controller of an older version, which does not know the query.
+        } catch (QueryCodec.QueryFailedException e) {
+            // Only controllers of the oldest level do not know the query.
+            return MetadataLevel.OLDEST;
+        } catch (UnreadableException e) {
             return 0;
         }
     }

@@ -82,6 +82,16 @@ final class ProcessCluster implements AutoCloseable {
         return run;
     }
 
+    /** Runs a command in another environment, such as that of an earlier version. */
+    Run cluster(String arguments, Map<String, String> other) throws IOException, InterruptedException {
+        environment = other;
+        try {
+            return cluster(arguments);
+        } finally {
+            environment = NodeClasses.environment();
+        }
+    }
+
     Run cluster(String arguments) throws IOException, InterruptedException {
         return run("cluster.sh", arguments);
     }
@@ -139,6 +149,10 @@ final class ProcessCluster implements AutoCloseable {
                     .partitions()
                     .get(0);
         }
+    }
+
+    String bootstrap() {
+        return bootstrap;
     }
 
     Admin admin() {

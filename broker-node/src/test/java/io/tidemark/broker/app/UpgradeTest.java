@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.TestSoftware;
+import io.tidemark.broker.net.RawClient;
 import io.tidemark.model.metadata.MetadataLevel;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,12 +16,21 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
+import org.apache.kafka.common.requests.FindCoordinatorResponse;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -26,13 +38,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of the last revision that had metadata level 1 is upgraded under load, node by node, in both orders: nodes that are
- * broker and controller at once cannot restart their controllers first.
+ * A cluster of the last revision that had metadata level 1 is upgraded under load, node by node, in both orders: nodes
+ * that are broker and controller at once cannot restart their controllers first. One broker passes through the last
+ * revision of level 3.
  */
 @Tag("machine")
 class UpgradeTest {
     /** The last one whose nodes refuse every field that they do not know. */
     private static final String LEVEL_1 = "dc2f887";
+
+    private static final String LEVEL_3 = "352810d";
 
     private static final int EXIT_NO_REVISION = 3;
 
@@ -41,8 +56,7 @@ class UpgradeTest {
 
     @Test
     void aLoadedClusterIsUpgradedNodeByNodeAndThenItsLevelIsRaised() throws Exception {
-        Map<String, String> older =
-                Map.of("TIDEMARK_CLASSPATH", older(), "TIDEMARK_JVM_OPTS", "-XX:TieredStopAtLevel=1");
+        Map<String, String> older = environmentOf(LEVEL_1);
         try (ProcessCluster cluster = ProcessCluster.start(data, older)) {
             cluster.succeeds("wait-healthy --timeout 60");
             cluster.createTopic();
@@ -54,9 +68,21 @@ class UpgradeTest {
             // Newer broker, older controllers.
             cluster.succeeds("roll 1");
             refusesToRaise(cluster);
+            refusesTransactions(cluster, "controller 101", "controller 102", "controller 103", "broker 2", "broker 3");
             cluster.succeeds("roll --only controllers");
             refusesToRaise(cluster);
-            cluster.succeeds("roll 2 3");
+            cluster.succeeds("roll 2");
+            refusesTransactions(cluster, "broker 3");
+
+            cluster.succeeds("stop 3");
+            assertThat(cluster.cluster("start 3", environmentOf(LEVEL_3)).status())
+                    .isZero();
+            firstTransactionRaisesTheLevel(cluster);
+            refusesToRaise(cluster);
+            cannotReturn(cluster, older);
+
+            cluster.succeeds("start 3");
+            cluster.succeeds("wait-healthy --timeout 60");
             raise(cluster);
             // It registers with what the new level brings.
             cluster.succeeds("roll 2");
@@ -104,27 +130,77 @@ class UpgradeTest {
     private static void raise(ProcessCluster cluster) throws Exception {
         try (Admin admin = cluster.admin()) {
             raising(admin).get();
-            Awaitility.await("every broker shows the level")
-                    .atMost(ProcessCluster.PATIENCE)
-                    .until(() -> admin.describeFeatures()
-                                    .featureMetadata()
-                                    .get()
-                                    .finalizedFeatures()
-                                    .get(MetadataLevel.FEATURE)
-                                    .maxVersionLevel()
-                            == MetadataLevel.LATEST);
+            awaitLevel(admin, MetadataLevel.LATEST);
         }
     }
 
-    private String older() throws Exception {
+    private static void awaitLevel(Admin admin, int level) {
+        Awaitility.await("a broker shows level " + level)
+                .atMost(ProcessCluster.PATIENCE)
+                .until(() -> admin.describeFeatures()
+                                .featureMetadata()
+                                .get()
+                                .finalizedFeatures()
+                                .get(MetadataLevel.FEATURE)
+                                .maxVersionLevel()
+                        == level);
+    }
+
+    /** T1.5. Asks broker 1, since a client may choose a broker that knows no transactions. */
+    private static void refusesTransactions(ProcessCluster cluster, String... oldNodes) throws Exception {
+        String names =
+                Stream.of(oldNodes).map(node -> node + " (reads 1)").collect(Collectors.joining(", ", ": ", ";"));
+        FindCoordinatorRequestData question = new FindCoordinatorRequestData()
+                .setKeyType(FindCoordinatorRequest.CoordinatorType.TRANSACTION.id())
+                .setCoordinatorKeys(List.of("first"));
+        try (RawClient client = new RawClient(Utils.getPort(cluster.bootstrap().split(",", -1)[0]))) {
+            FindCoordinatorResponse answer =
+                    (FindCoordinatorResponse) client.call(new FindCoordinatorRequest.Builder(question).build());
+            assertThat(answer.errorCounts()).containsOnlyKeys(Errors.UNSUPPORTED_VERSION);
+            assertThat(answer.coordinators().get(0).errorMessage()).contains(names);
+        }
+        assertThat(cluster.succeeds("logs 1").output()).contains(names);
+    }
+
+    private static void firstTransactionRaisesTheLevel(ProcessCluster cluster) throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", "first");
+        try (Admin admin = cluster.admin();
+                KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic("payments", 1, (short) 3)))
+                    .all()
+                    .get();
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("payments", "paid"));
+            producer.commitTransaction();
+            awaitLevel(admin, MetadataLevel.TRANSACTIONS);
+        }
+    }
+
+    /** A broker of level 1 cannot even read who the controllers are, and waits for them until it is stopped. */
+    private static void cannotReturn(ProcessCluster cluster, Map<String, String> older) throws Exception {
+        cluster.succeeds("stop 3 --force");
+        Map<String, String> impatient = new HashMap<>(older);
+        impatient.put("TIDEMARK_START_TIMEOUT_S", "1");
+        assertThat(cluster.cluster("start 3", impatient).status()).isNotZero();
+        Awaitility.await("the old broker fails to read the controllers' answer")
+                .atMost(ProcessCluster.PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(cluster.succeeds("logs 3").output())
+                        .containsPattern("waiting for an acting controller: .*field"));
+        cluster.succeeds("kill 3");
+    }
+
+    private Map<String, String> environmentOf(String revision) throws Exception {
         TestSoftware.require(TestSoftware.GIT);
-        Path jars = Path.of("target", "revisions", LEVEL_1).toAbsolutePath();
+        Path jars = Path.of("target", "revisions", revision).toAbsolutePath();
         ProcessCluster.Run build = ProcessCluster.run(
-                List.of("../scripts/dev/build-revision.sh", LEVEL_1, jars.toString()), Map.of(), data, 600);
+                List.of("../scripts/dev/build-revision.sh", revision, jars.toString()), Map.of(), data, 600);
         Assumptions.assumeTrue(
                 build.status() != EXIT_NO_REVISION,
                 "the revision to upgrade from is not in this clone: " + build.output());
         assertThat(build.status()).as(build.output()).isZero();
-        return jars + "/*";
+        return Map.of("TIDEMARK_CLASSPATH", jars + "/*", "TIDEMARK_JVM_OPTS", "-XX:TieredStopAtLevel=1");
     }
 }

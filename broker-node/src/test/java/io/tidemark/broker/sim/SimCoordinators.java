@@ -6,6 +6,7 @@ import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.coordinator.CoordinatorHost;
 import io.tidemark.broker.coordinator.ProducerIdSource;
 import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.TransactionLevel;
 import io.tidemark.broker.coordinator.Transactions;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.loop.Partitions;
@@ -34,6 +35,8 @@ final class SimCoordinators {
                 process::image,
                 partitions,
                 new ProducerIdSource(quorum, process.id(), process::brokerEpoch),
+                // Simulated clusters begin at the latest level, so no controller is asked for its own.
+                new TransactionLevel(process.id(), process::image, quorum, null),
                 // The operator creates the topic.
                 image -> {},
                 groups,

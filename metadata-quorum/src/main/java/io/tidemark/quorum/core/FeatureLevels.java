@@ -1,6 +1,5 @@
 package io.tidemark.quorum.core;
 
-import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
@@ -8,9 +7,7 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord.LevelFinalized;
 import io.tidemark.model.metadata.QuorumCommand.FinalizeLevel;
 import io.tidemark.model.metadata.QuorumReply;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 
 /**
  * Raises the metadata level (R7.99). Every registered broker, fenced ones too, and every voter must have declared that
@@ -45,27 +42,11 @@ final class FeatureLevels {
             return MetadataLevel.FEATURE + "=" + command.level() + " is unknown to the active controller, which reads "
                     + MetadataLevel.OLDEST + " to " + MetadataLevel.LATEST;
         }
-        List<String> behind = behind(image, command);
+        List<String> behind = MetadataLevel.nodesBelow(command.level(), command.voters(), image);
         return behind.isEmpty()
                 ? null
                 : "not every node can read " + command.feature() + "=" + command.level() + ": "
                         + String.join(", ", behind)
                         + "; restart these nodes with the new version, and unregister brokers that will not return";
-    }
-
-    /** Returns the nodes that do not read the new level, each with the level that it reads. */
-    private static List<String> behind(ClusterImage image, FinalizeLevel command) {
-        List<String> behind = new ArrayList<>();
-        new TreeMap<>(command.voters()).forEach((id, level) -> {
-            if (level < command.level()) {
-                behind.add("controller " + id + " (reads " + level + ")");
-            }
-        });
-        for (BrokerState broker : new TreeMap<>(image.brokers()).values()) {
-            if (broker.maxLevel() < command.level()) {
-                behind.add("broker " + broker.id() + " (reads " + broker.maxLevel() + ")");
-            }
-        }
-        return behind;
     }
 }

@@ -1,5 +1,10 @@
 package io.tidemark.model.metadata;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
 /**
  * The metadata level of a cluster. It decides which kinds and fields the controllers write to the metadata log, and
  * which ones the nodes put into messages to each other. Nodes of the previous version cannot read anything newer than
@@ -12,7 +17,7 @@ package io.tidemark.model.metadata;
  * 2       levels of other features; the evidence of single logs and the last broker epoch in a registration;
  *         the controller's clock in answers to heartbeats; reports of replicas that are out of service or damaged;
  *         hand-overs of slow leaders
- * 3       ACLs, SCRAM credentials and client quotas
+ * 3       ACLs, SCRAM credentials and client quotas; transactions
  * 4       the comparison of logs after the loss of a whole ISR
  * </pre>
  *
@@ -47,6 +52,9 @@ public final class MetadataLevel {
     /** Records and commands of ACLs, SCRAM credentials and client quotas (U4.11). */
     public static final int ACCESS = 3;
 
+    /** Transactional batches and markers in the logs of brokers. The first transaction raises the level. */
+    public static final int TRANSACTIONS = 3;
+
     private MetadataLevel() {}
 
     /** Explains why this version cannot read metadata of that level; null if it can. */
@@ -55,5 +63,25 @@ public final class MetadataLevel {
                 ? null
                 : "the cluster's metadata level is " + level + ", but this version can read only " + OLDEST + " to "
                         + LATEST + "; run the version of the other nodes";
+    }
+
+    /**
+     * Names the controllers and the registered brokers that cannot read a level, each with the level that it reads.
+     *
+     * @param voters the highest level that each controller reads
+     */
+    public static List<String> nodesBelow(int level, Map<Integer, Integer> voters, ClusterImage image) {
+        List<String> nodes = new ArrayList<>();
+        new TreeMap<>(voters).forEach((id, reads) -> {
+            if (reads < level) {
+                nodes.add("controller " + id + " (reads " + reads + ")");
+            }
+        });
+        for (BrokerState broker : new TreeMap<>(image.brokers()).values()) {
+            if (broker.maxLevel() < level) {
+                nodes.add("broker " + broker.id() + " (reads " + broker.maxLevel() + ")");
+            }
+        }
+        return nodes;
     }
 }

@@ -62,7 +62,7 @@ final class UpdateFeaturesHandler implements ApiHandler {
                 return;
             }
             List<Integer> silent = voters.keySet().stream()
-                    .filter(voter -> voters.get(voter) == 0)
+                    .filter(voter -> voters.get(voter) <= MetadataLevel.OLDEST)
                     .sorted()
                     .toList();
             if (!silent.isEmpty()) {

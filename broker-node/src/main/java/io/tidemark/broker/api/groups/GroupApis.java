@@ -4,6 +4,7 @@ import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClientPatterns;
+import io.tidemark.broker.coordinator.TransactionLevel;
 import io.tidemark.broker.group.Groups;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.metadata.ClusterImage;
@@ -53,11 +54,13 @@ public final class GroupApis {
             Supplier<ClusterImage> image,
             int brokerId,
             Groups groups,
-            Function<String, Optional<PartitionState>> transactions) {
+            Function<String, Optional<PartitionState>> transactions,
+            TransactionLevel level) {
         GroupApis handlers = new GroupApis(groups);
         NamedGroups named = new NamedGroups(handlers.calls);
         return apis.register(
-                        ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(image, brokerId, groups, transactions))
+                        ApiKeys.FIND_COORDINATOR,
+                        new FindCoordinatorHandler(image, brokerId, groups, transactions, level))
                 .register(ApiKeys.JOIN_GROUP, handlers::join)
                 .register(ApiKeys.SYNC_GROUP, handlers::sync)
                 .register(ApiKeys.HEARTBEAT, handlers::heartbeat)

@@ -12,6 +12,7 @@ import io.tidemark.broker.transaction.Marker;
 import io.tidemark.broker.transaction.Producer;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
@@ -37,14 +38,40 @@ final class WriteMarkersHandler implements ApiHandler {
 
     @Override
     public void handle(Call call) {
+        if (context.level().reached()
+                || mayComeFromCoordinator(call)
+                        && markersOf(call).stream().allMatch(asked -> BrokerTags.Delivery.of(asked) != null)) {
+            write(call);
+            return;
+        }
+        // T1.5: an administrator's marker may be the first trace of transactions in a log.
+        PartitionLoop home = context.partitions().loop(call.loopIndex());
+        context.level().raise().thenAccept(refusal -> {
+            if (refusal.isEmpty()) {
+                home.execute(() -> write(call));
+            } else {
+                Errors error = Errors.forCode(refusal.get().error().clientCode());
+                call.respond(call.body().getErrorResponse(0, error.exception()));
+            }
+        });
+    }
+
+    private static List<WritableTxnMarker> markersOf(Call call) {
+        return ((WriteTxnMarkersRequest) call.body()).data().markers();
+    }
+
+    private boolean mayComeFromCoordinator(Call call) {
+        return call.listenerName().equals(context.listener())
+                && call.rights().hasOnCluster(AclOperation.CLUSTER_ACTION);
+    }
+
+    private void write(Call call) {
         WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
         PartitionLoop home = context.partitions().loop(call.loopIndex());
         home.refreshTime();
         Gather gather = new Gather(home, () -> call.respond(new WriteTxnMarkersResponse(response)));
-        boolean betweenBrokers = call.listenerName().equals(context.listener())
-                && call.rights().hasOnCluster(AclOperation.CLUSTER_ACTION);
-        for (WritableTxnMarker asked :
-                ((WriteTxnMarkersRequest) call.body()).data().markers()) {
+        boolean betweenBrokers = mayComeFromCoordinator(call);
+        for (WritableTxnMarker asked : markersOf(call)) {
             WritableTxnMarkerResult result = new WritableTxnMarkerResult().setProducerId(asked.producerId());
             response.markers().add(result);
             BrokerTags.Delivery delivery = betweenBrokers ? BrokerTags.Delivery.of(asked) : null;

@@ -8,6 +8,7 @@ import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.api.TestApis;
 import io.tidemark.broker.api.TestBroker;
+import io.tidemark.broker.coordinator.TransactionLevel;
 import io.tidemark.broker.group.GroupSettings;
 import io.tidemark.broker.group.Groups;
 import io.tidemark.broker.log.LogSettings;
@@ -91,7 +92,13 @@ class GroupApisTest {
                 quorum,
                 () -> Long.MAX_VALUE,
                 Optional.empty());
-        apis = GroupApis.register(TestApis.builder(quorum), quorum, 1, groups, id -> Optional.empty())
+        apis = GroupApis.register(
+                        TestApis.builder(quorum),
+                        quorum,
+                        1,
+                        groups,
+                        id -> Optional.empty(),
+                        new TransactionLevel(1, quorum, quorum, quorum))
                 .build();
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.TestBroker;
 import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.TransactionLevel;
 import io.tidemark.broker.coordinator.Transactions;
 import io.tidemark.broker.health.BrokerMetrics;
 import io.tidemark.broker.log.Batches;
@@ -88,6 +89,7 @@ class ReadCommittedTest extends HandDrivenBroker {
                 quorum,
                 partitions,
                 null,
+                new TransactionLevel(1, quorum, quorum, quorum),
                 image -> {},
                 null,
                 null,
