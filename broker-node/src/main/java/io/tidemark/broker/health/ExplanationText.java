@@ -212,6 +212,7 @@ final class ExplanationText {
     private static String absence(Explanation why, Explanation.Follower follower, Absences absences) {
         return switch (follower.absence()) {
             case SLOW -> "it is slow";
+            case DISCONNECTED -> "it has lost its connection to the leader; check that its broker runs";
             case NOT_REGISTERED -> "its broker is not registered";
             // The image can be newer than what the leader has acted on.
             case NOT_ACTIVE ->
@@ -235,10 +236,12 @@ final class ExplanationText {
     }
 
     static String slow(Explanation.Slow slow) {
+        String when = slow.probationMs() == 0
+                ? "as soon as it has caught up"
+                : "after keeping up for " + time(slow.probationMs()) + " (" + time(slow.keptUpMs()) + " so far)";
         return "broker " + slow.broker() + " has been slow for " + time(slow.ageMs()) + ": " + slow.reason()
-                + "; it returns to the ISR after keeping up for " + time(slow.probationMs()) + " ("
-                + time(slow.keptUpMs())
-                + " so far). If it reports neither a slow disk nor pauses, check its network and its load";
+                + "; it returns to the ISR " + when
+                + ". If it reports neither a slow disk nor pauses, check its network and its load";
     }
 
     static String pending(Explanation.Pending pending) {

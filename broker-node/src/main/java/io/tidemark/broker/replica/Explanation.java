@@ -83,7 +83,7 @@ public record Explanation(
      *
      * @param ageMs time since it was found slow
      * @param keptUpMs time since it was last late
-     * @param probationMs time for which it must keep up before it returns
+     * @param probationMs time for which it must keep up before it returns; 0 if it only has to catch up
      */
     public record Slow(int broker, String reason, long ageMs, long keptUpMs, long probationMs) {}
 
@@ -120,6 +120,8 @@ public record Explanation(
         NONE,
         /** It was slow, and has not kept up for long enough since (B24). */
         SLOW,
+        /** It held back the high watermark while it had no connection to the leader, and has not caught up since (B24). */
+        DISCONNECTED,
         /** No broker of that id is registered. */
         NOT_REGISTERED,
         /** Its broker is fenced or shutting down (R2.12). */

@@ -77,6 +77,12 @@ final class FollowerProgress {
         return session;
     }
 
+    /** False if the follower has not fetched from this leader, or the connection of its last fetch is closed. */
+    boolean connected() {
+        settle();
+        return seen && (session == null || session.connected());
+    }
+
     long lastFetchMs() {
         return lastFetchMs;
     }

@@ -117,7 +117,7 @@ final class IsrProposals {
         for (int member : leader.isr().isr()) {
             if (leavers.isEmpty() && leader.slow().keepsOut(member)) {
                 leavers.add(member);
-                why.append(QuorumCommand.IsrProposal.slow(member, leader.slow().reason(member)));
+                why.append(leader.slow().reason(member));
             }
         }
         if (leavers.isEmpty()) {

@@ -196,14 +196,14 @@ final class LeaderState {
     }
 
     /** Marks a replica to leave the ISR, which may be this one. Returns false if the ISR cannot do without it now. */
-    boolean foundSlow(int replica, String reason, long nowMs) {
+    boolean foundSlow(int replica, SlowReplicas.Kind kind, String reason, long nowMs) {
         if (isr.proposal() != null || handOver != null || !dispensable(replica)) {
             return false;
         }
         if (replica == self()) {
             handOver = new HandOver(log.stagedEnd(), reason, nowMs + HAND_OVER_MS);
         } else {
-            slow.found(brokers.get(replica), partition, reason, nowMs);
+            slow.found(brokers.get(replica), partition, kind, reason, nowMs);
         }
         return true;
     }
@@ -241,7 +241,7 @@ final class LeaderState {
     /** The reason why a replica outside the ISR is not proposed for it (R2.11). */
     Explanation.Absence obstacle(FollowerProgress follower, Refusals refusals, long nowMs) {
         if (slow.keepsOut(follower.id)) {
-            return Explanation.Absence.SLOW;
+            return slow.absence(follower.id);
         }
         return JoinRules.obstacle(
                 brokers.get(follower.id),

@@ -86,7 +86,7 @@ final class Leading {
     void succeeds(int former, long nowMs) {
         if (leader.settings().slowTimeMinMs() > 0
                 && !leader.isr().inMaximalIsr(former)
-                && leader.foundSlow(former, "it has given up the leadership", nowMs)) {
+                && leader.foundSlow(former, SlowReplicas.Kind.OFTEN, "it has given up the leadership", nowMs)) {
             leader.slow().inTime(former);
         }
     }
@@ -297,8 +297,7 @@ final class Leading {
     /** Earliest moment at which {@link #tick} has something to do; {@link Long#MAX_VALUE} if never. */
     long nextDeadlineMs(long nowMs) {
         long waiters = Math.min(appends.nextDeadlineMs(), deletions.nextDeadlineMs());
-        long slow = Math.min(
-                watch.nextDeadlineMs(nowMs), Math.min(leader.slow().nextDeadlineMs(), leader.handOverEndsMs()));
+        long slow = Math.min(watch.nextDeadlineMs(), Math.min(leader.slow().nextDeadlineMs(), leader.handOverEndsMs()));
         return Math.min(Math.min(waiters, slow), proposals.nextDeadlineMs(nowMs));
     }
 

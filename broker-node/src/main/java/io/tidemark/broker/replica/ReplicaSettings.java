@@ -5,7 +5,7 @@ package io.tidemark.broker.replica;
  *
  * @param self id of this broker
  * @param lagTimeMaxMs how long a member may lag before it leaves the ISR (R4.13, B7), milliseconds
- * @param slowTimeMinMs lower limit of the learned bound for slow replicas (B24), milliseconds; 0 if none is ever slow
+ * @param slowTimeMinMs the unit of the limits for slow replicas (B24), milliseconds; 0 if none is ever slow
  * @param alterRetryMs pause before an AlterPartition without a definite answer is sent again, milliseconds
  * @param refusedRetryMs pause before a joiner that the controllers found ineligible is proposed again, milliseconds
  * @param fetchBackoffMs pause of a follower after an error (R6.12), milliseconds

@@ -11,11 +11,23 @@ public final class SessionClock {
     private long brokerEpoch = -1;
     /** True if the session has fetched more than once, which shows that the follower received the first answer. */
     private boolean continued;
+    /** True until the connection of the last fetch is closed. */
+    private boolean connected;
 
     public void fetched(long nowMs, long epoch) {
         continued |= lastFetchMs != FollowerProgress.NEVER;
         lastFetchMs = Math.max(lastFetchMs, nowMs);
         brokerEpoch = epoch;
+        connected = true;
+    }
+
+    /** The connection of the last fetch is closed. Only the words for a follower that leaves depend on it (B24). */
+    public void disconnected() {
+        connected = false;
+    }
+
+    boolean connected() {
+        return connected;
     }
 
     boolean continued() {

@@ -1,6 +1,7 @@
 package io.tidemark.broker.replica;
 
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.QuorumCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,14 +14,24 @@ import java.util.stream.Collectors;
  * Keeps slow replicas out of the ISR of one leader epoch, until they keep up or the ISR needs them (B24). Times are monotonic milliseconds.
  */
 final class SlowReplicas {
-    /** How long a replica must keep up before its first return. */
+    /** How long a replica that was late again and again must keep up before its first return. */
     private static final long FIRST_PROBATION_MS = 5_000;
 
     /** A replica that is slow again within this time after its return must keep up for twice as long. */
     private static final long RELAPSE_MS = 60_000;
 
+    enum Kind {
+        /** The replica has stood still once. It returns as soon as it has caught up. */
+        ONCE,
+        /** It is late again and again, and must keep up for a while before it returns. */
+        OFTEN,
+        /** It has no connection, as after a kill, so it is not called slow. It returns like one that was late once. */
+        DISCONNECTED
+    }
+
     private static final class Slow {
         private boolean out;
+        private Kind kind;
         private long brokerEpoch;
         private long sinceMs;
         private long lateMs;
@@ -73,11 +84,13 @@ final class SlowReplicas {
     }
 
     /** Keeps a {@link #dispensable} replica out from now on. */
-    void found(BrokerView replica, PartitionState partition, String reason, long nowMs) {
+    void found(BrokerView replica, PartitionState partition, Kind kind, String reason, long nowMs) {
         Slow slow = known.computeIfAbsent(replica.id(), id -> new Slow());
         boolean relapse = nowMs - slow.returnedMs < RELAPSE_MS;
-        slow.probationMs = Math.min(lagTimeMaxMs, relapse ? 2 * slow.probationMs : FIRST_PROBATION_MS);
+        long firstMs = relapse || kind == Kind.OFTEN ? FIRST_PROBATION_MS : 0;
+        slow.probationMs = Math.min(lagTimeMaxMs, Math.max(firstMs, relapse ? 2 * slow.probationMs : 0));
         slow.out = true;
+        slow.kind = kind;
         slow.brokerEpoch = replica.epoch();
         slow.sinceMs = nowMs;
         slow.others = others(replica.id(), partition).size();
@@ -92,17 +105,31 @@ final class SlowReplicas {
         slow.proven = false;
     }
 
+    /** A replica that is kept out has fetched in time; if it had no connection, it has one again. */
     void inTime(int replica) {
-        known.get(replica).proven = true;
+        Slow slow = known.get(replica);
+        slow.proven = true;
+        slow.kind = slow.kind == Kind.DISCONNECTED ? Kind.ONCE : slow.kind;
     }
 
-    /** True if the replica has been kept out for the lag limit. */
-    boolean outForLong(int replica, long nowMs) {
-        return nowMs - known.get(replica).sinceMs > lagTimeMaxMs;
+    /** False if a replica that is kept out only has to catch up. */
+    boolean onProbation(int replica) {
+        return known.get(replica).probationMs > 0;
     }
 
+    /** The reason of the proposal that removes a replica that is kept out. */
     String reason(int replica) {
-        return known.get(replica).reason;
+        Slow slow = known.get(replica);
+        return slow.kind == Kind.DISCONNECTED
+                ? "replica " + replica + " has no connection to the leader: " + slow.reason
+                : QuorumCommand.IsrProposal.slow(replica, slow.reason);
+    }
+
+    /** Why a replica that is kept out is not in the ISR. */
+    Explanation.Absence absence(int replica) {
+        return known.get(replica).kind == Kind.DISCONNECTED
+                ? Explanation.Absence.DISCONNECTED
+                : Explanation.Absence.SLOW;
     }
 
     /** Lets replicas return that have kept up or are needed. A broker that was fenced or restarted starts afresh. */
@@ -140,7 +167,7 @@ final class SlowReplicas {
     List<Explanation.Slow> explain(long nowMs) {
         List<Explanation.Slow> all = new ArrayList<>();
         known.forEach((replica, slow) -> {
-            if (slow.out) {
+            if (slow.out && slow.kind != Kind.DISCONNECTED) {
                 all.add(new Explanation.Slow(
                         replica, slow.reason, nowMs - slow.sinceMs, nowMs - slow.lateMs, slow.probationMs));
             }

@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * Compares the progress of the replicas of one leader epoch, and finds one that alone holds back the high watermark
- * (B24, B25). It allocates nothing while all keep up. Times are monotonic milliseconds.
+ * (B24, B25). It measures when offsets move, and judges on ticks, which show the leader's own pauses. It allocates
+ * nothing while all keep up. Times are monotonic milliseconds.
  */
 final class SlowWatch {
     /** No replica is judged at the start of a leader epoch, while followers connect, truncate and store the epoch. */
@@ -17,32 +18,37 @@ final class SlowWatch {
     private static final long ASK_AGAIN_MS = 60_000;
 
     /** @param follower null for the leader itself */
-    private record Watched(int id, FollowerProgress follower, boolean member, boolean dispensable, Lateness lateness) {}
+    private record Watched(int id, FollowerProgress follower, boolean member, boolean dispensable, Delays delays) {}
 
     private final LeaderState leader;
     private final LogView log;
-    private final long leastBoundMs;
+    private final SlowLimits limits;
     private final long settledMs;
     private final UsualDelay usual;
     private final LeaderPace pace;
 
     /** Of the ISR without its slowest member, behind the leader's writes. */
-    private final Lateness rest = new Lateness();
+    private final Lateness rest = new Lateness(Long.MAX_VALUE);
+
+    /** The noise that no single follower causes: the samples of {@link #rest}, and the leader's pauses. */
+    private final Peak common;
 
     private Watched[] replicas = {};
     private long handOverFromMs;
 
-    /** While records arrive, a tick comes at this time at the latest, so that the leader notices its own pauses. */
+    /** While records arrive or a replica is behind, a tick comes at this time at the latest. */
     private long lookAtMs = Long.MAX_VALUE;
 
+    private long lookedMs;
     private long lookedTo;
 
     SlowWatch(LeaderState leader, long nowMs) {
         this.leader = leader;
         this.log = leader.log();
-        this.leastBoundMs = leader.settings().slowTimeMinMs();
-        this.usual = new UsualDelay(leastBoundMs);
-        this.pace = new LeaderPace(leastBoundMs, nowMs);
+        this.limits = new SlowLimits(leader.settings().slowTimeMinMs());
+        this.usual = new UsualDelay(limits);
+        this.pace = new LeaderPace(limits, nowMs);
+        this.common = limits.newPeak();
         this.settledMs = nowMs + SETTLE_MS;
         this.handOverFromMs = settledMs;
         this.lookedTo = log.writtenEnd();
@@ -51,20 +57,22 @@ final class SlowWatch {
 
     /** Called when the ISR or its brokers may have changed. Watches nothing if the ISR needs all replicas. */
     void membersChanged(long nowMs) {
-        if (leastBoundMs <= 0) {
+        if (limits.unitMs() <= 0) {
             return;
         }
         PartitionState partition = leader.partition();
         List<Watched> all = new ArrayList<>();
         for (int id : partition.replicas()) {
-            boolean member = partition.isr().contains(id);
             boolean dispensable = leader.dispensable(id);
-            Lateness lateness = Arrays.stream(replicas)
-                    .filter(old -> old.id == id && old.dispensable == dispensable)
+            Watched old = Arrays.stream(replicas)
+                    .filter(one -> one.id == id)
                     .findAny()
-                    .map(Watched::lateness)
-                    .orElseGet(Lateness::new);
-            all.add(new Watched(id, leader.followers().get(id), member, dispensable, lateness));
+                    .orElse(null);
+            Delays delays = old == null ? new Delays(limits) : old.delays;
+            if (old != null && old.dispensable != dispensable) {
+                delays.forgive(nowMs);
+            }
+            all.add(new Watched(id, leader.followers().get(id), partition.isr().contains(id), dispensable, delays));
         }
         if (replicas.length == 0) {
             rest.forgive(nowMs);
@@ -72,6 +80,8 @@ final class SlowWatch {
         replicas = all.stream().anyMatch(Watched::dispensable) ? all.toArray(Watched[]::new) : new Watched[0];
         observe(nowMs);
     }
+
+    // ---- measuring ----
 
     private long end(Watched replica) {
         return replica.follower == null ? log.end() : replica.follower.end();
@@ -97,31 +107,42 @@ final class SlowWatch {
         }
         long sample = rest.follow(members > 2 ? second : lowest, log.writtenEnd(), Long.MAX_VALUE, nowMs);
         if (sample != Lateness.NO_SAMPLE) {
-            usual.add(sample, nowMs);
+            usual.add(sample);
+            common.add(sample, nowMs);
         }
         pace.observe(fastest, log.end(), nowMs);
+        boolean look = log.writtenEnd() > lookedTo;
         for (Watched replica : replicas) {
             observe(replica, replica.member && end(replica) == lowest ? second : lowest, nowMs);
+            look = look || (replica.delays.lateness().open() && judged(replica, nowMs));
         }
-        if (log.writtenEnd() > lookedTo) {
-            lookAtMs = Math.min(lookAtMs, nowMs + 1 + 2 * leastBoundMs / 3);
+        if (look) {
+            lookAtMs = Math.min(lookAtMs, nowMs + limits.lookMs());
         }
     }
 
     private void observe(Watched replica, long others, long nowMs) {
-        long sample = replica.lateness.follow(end(replica), others, usual.toleranceMs(), nowMs);
+        Lateness lateness = replica.delays.lateness();
+        long sample = lateness.follow(end(replica), others, usual.toleranceMs(), nowMs);
         if (leader.slow().keepsOut(replica.id)) {
-            boolean behind = sample != Lateness.NO_SAMPLE || end(replica) < others;
-            // At first the limit for a return is stricter than that for leaving, so that a replica near it does not
-            // flap.
-            long limitMs = usual.boundMs() / (leader.slow().outForLong(replica.id, nowMs) ? 1 : 2);
-            if (behind && replica.lateness.totalMs(nowMs) > Math.max(usual.toleranceMs(), limitMs)) {
-                leader.slow().late(replica.id, nowMs);
-            } else if (sample != Lateness.NO_SAMPLE && replica.lateness.row() == 0) {
-                leader.slow().inTime(replica.id);
-            }
+            observeOutside(replica, sample != Lateness.NO_SAMPLE, nowMs);
         } else if (!holdsMark(replica, nowMs)) {
-            replica.lateness.forgive(nowMs);
+            replica.delays.forgive(nowMs);
+        }
+    }
+
+    /** Tells whether a replica that is kept out keeps up. */
+    private void observeOutside(Watched replica, boolean moved, long nowMs) {
+        SlowReplicas slow = leader.slow();
+        Lateness lateness = replica.delays.lateness();
+        if (!lateness.open() && !slow.onProbation(replica.id)) {
+            lateness.endDelay();
+            slow.inTime(replica.id);
+        } else if (moved && lateness.row() == 0) {
+            slow.inTime(replica.id);
+        } else if ((moved || lateness.open())
+                && replica.delays.totalMs(usual.toleranceMs(), noiseMs(replica, nowMs), nowMs) > limits.relapseMs()) {
+            slow.late(replica.id, nowMs);
         }
     }
 
@@ -129,60 +150,104 @@ final class SlowWatch {
         return replica.member || leader.holdsMark(replica.follower, nowMs);
     }
 
+    /** The longest recent delay that this replica has not caused. */
+    private long noiseMs(Watched replica, long nowMs) {
+        return Math.max(common.ms(nowMs), peakOfOthersMs(replica.id, nowMs));
+    }
+
+    private long peakOfOthersMs(int id, long nowMs) {
+        long peakMs = 0;
+        for (Watched other : replicas) {
+            peakMs = other.id == id
+                    ? peakMs
+                    : Math.max(peakMs, other.delays.peak().ms(nowMs));
+        }
+        return peakMs;
+    }
+
+    // ---- judging ----
+
     /** @param lateMs by how much this tick is late, because the leader itself was */
     void tick(long lateMs, long nowMs) {
         lookAtMs = Long.MAX_VALUE;
         lookedTo = log.writtenEnd();
+        if (replicas.length == 0) {
+            return;
+        }
+        common.add(lateMs, nowMs);
+        excuse(lateMs, nowMs);
+        lookedMs = nowMs;
         observe(nowMs);
         for (Watched replica : replicas) {
-            boolean due = nowMs >= slowAtMs(replica, nowMs);
-            // A late leader may not have read the last fetch yet; and if the others are late too, no replica is late
-            // alone.
-            if (lateMs > usual.toleranceMs() || due && rest.openMs(nowMs) > usual.boundMs() / 2) {
-                replica.lateness.forgive(nowMs);
-            } else if (due) {
-                found(
-                        replica.id,
-                        (replica.follower == null ? "its disk" : "it") + " alone held back the high watermark for "
-                                + replica.lateness.totalMs(nowMs) + " ms, the others need " + usual.meanMs() + " ms",
-                        nowMs);
-                replica.lateness.forgive(nowMs);
+            replica.delays.count(noiseMs(replica, nowMs), nowMs);
+            if (leader.slow().keepsOut(replica.id)) {
+                // The delays of a slow replica are no excuse for others.
+                replica.delays.peak().clear();
             }
         }
-        String own = replicas.length > 0 && usual.learned() && nowMs >= handOverFromMs
-                ? pace.verdict(lateMs, log.end(), nowMs)
-                : null;
-        if (own != null) {
-            found(leader.self(), own, nowMs);
+        for (Watched replica : replicas) {
+            if (judged(replica, nowMs) && nowMs >= (replica.follower == null ? handOverFromMs : settledMs)) {
+                judge(replica, nowMs);
+            }
+        }
+        if (usual.learned() && nowMs >= handOverFromMs) {
+            String own = pace.verdict(lateMs, peakOfOthersMs(leader.self(), nowMs), common.ms(nowMs), log.end(), nowMs);
+            if (own != null) {
+                handOver(own, nowMs);
+            }
         }
     }
 
-    private void found(int replica, String reason, long nowMs) {
-        if (leader.foundSlow(replica, reason, nowMs) && replica == leader.self()) {
+    /** No replica is late alone while the leader stands still, or while the others are late too. */
+    private void excuse(long lateMs, long nowMs) {
+        long pausedMs = lateMs > limits.pauseMs() ? lateMs : 0;
+        long restMs = rest.openMs(nowMs);
+        long sharedMs =
+                restMs > Math.max(limits.unitMs(), usual.toleranceMs()) ? Math.min(restMs, nowMs - lookedMs) : 0;
+        for (Watched replica : replicas) {
+            // A pause may have begun at any time since the last tick.
+            replica.delays.lateness().excuse(Math.max(pausedMs, sharedMs), limits.lookMs(), nowMs);
+        }
+    }
+
+    private boolean judged(Watched replica, long nowMs) {
+        return replica.dispensable
+                && usual.learned()
+                && !leader.slow().keepsOut(replica.id)
+                && holdsMark(replica, nowMs);
+    }
+
+    private void judge(Watched replica, long nowMs) {
+        long noiseMs = noiseMs(replica, nowMs);
+        Delays.Verdict verdict = replica.delays.verdict(usual.toleranceMs(), noiseMs, nowMs);
+        if (verdict == Delays.Verdict.NONE) {
+            return;
+        }
+        String evidence = " alone held back the high watermark "
+                + (verdict == Delays.Verdict.REPEATEDLY ? "again and again, last " : "") + "for "
+                + replica.delays.lateness().totalMs(nowMs) + " ms, the others need " + usual.meanMs() + " ms";
+        if (replica.follower == null) {
+            handOver("its disk" + evidence, nowMs);
+            replica.delays.forgive(nowMs);
+        } else if (leader.foundSlow(replica.id, kind(replica.follower, verdict), "it" + evidence, nowMs)) {
+            replica.delays.leaves();
+        }
+    }
+
+    private static SlowReplicas.Kind kind(FollowerProgress follower, Delays.Verdict verdict) {
+        if (!follower.connected()) {
+            return SlowReplicas.Kind.DISCONNECTED;
+        }
+        return verdict == Delays.Verdict.ONCE ? SlowReplicas.Kind.ONCE : SlowReplicas.Kind.OFTEN;
+    }
+
+    private void handOver(String reason, long nowMs) {
+        if (leader.foundSlow(leader.self(), SlowReplicas.Kind.OFTEN, reason, nowMs)) {
             handOverFromMs = nowMs + ASK_AGAIN_MS;
         }
     }
 
-    private long slowAtMs(Watched replica, long nowMs) {
-        if (!replica.dispensable
-                || !usual.learned()
-                || leader.slow().keepsOut(replica.id)
-                || !holdsMark(replica, nowMs)) {
-            return Long.MAX_VALUE;
-        }
-        if (replica.follower != null) {
-            return Math.max(settledMs, replica.lateness.exceedsAtMs(usual.toleranceMs(), usual.boundMs()));
-        }
-        // Healthy disks have a slow sync now and then.
-        long boundMs = usual.boundMs() * (replica.lateness.row() < 2 ? 10 : 1);
-        return Math.max(handOverFromMs, replica.lateness.exceedsAtMs(usual.toleranceMs(), boundMs));
-    }
-
-    long nextDeadlineMs(long nowMs) {
-        long next = lookAtMs;
-        for (Watched replica : replicas) {
-            next = Math.min(next, slowAtMs(replica, nowMs));
-        }
-        return next;
+    long nextDeadlineMs() {
+        return lookAtMs;
     }
 }

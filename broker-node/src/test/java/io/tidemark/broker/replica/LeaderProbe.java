@@ -35,7 +35,7 @@ public final class LeaderProbe {
 
     /** Makes a leader find a replica slow, whatever its progress; the next tick acts on it. */
     public static void slow(Replica replica, int slow, long nowMs) {
-        replica.leading().state().foundSlow(slow, "by order", nowMs);
+        replica.leading().state().foundSlow(slow, SlowReplicas.Kind.OFTEN, "by order", nowMs);
     }
 
     /** The durable log start. */

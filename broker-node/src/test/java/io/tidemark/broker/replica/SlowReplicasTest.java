@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,12 @@ class SlowReplicasTest {
     private final Map<Integer, SessionClock> sessions = new HashMap<>();
     private final List<Long> endAt = new ArrayList<>(List.of(0L));
     private final List<String> changes = new ArrayList<>();
+    private final List<String> reasons = new ArrayList<>();
     private final long[] reached = new long[5];
+
+    /** Until when each follower stands still, by broker id. */
+    private final int[] stillUntilMs = new int[5];
+
     private Replica leader;
     private int minIsr = 2;
     private int slowMs = 100;
@@ -92,6 +98,7 @@ class SlowReplicasTest {
                         alter.request().kind() == IsrProposal.Kind.HAND_OVER
                                 ? alter.request().reason()
                                 : isr.toString());
+                reasons.add(alter.request().reason());
                 commit(1, leader.state().leaderEpoch(), isr);
             }
         }
@@ -117,6 +124,9 @@ class SlowReplicasTest {
     }
 
     private void progress(int id) {
+        if (nowMs <= stillUntilMs[id]) {
+            return;
+        }
         reached[id] = Math.max(reached[id], endAt.get(Math.max(0, nowMs - delayMs[id])));
         if (id == 1) {
             step(new ReplicaEvent.Written(Math.max(leader.logEnd(), reached[id])));
@@ -130,9 +140,28 @@ class SlowReplicasTest {
     }
 
     private void stall(int id, int ms) {
-        delayMs[id] = 100_000;
+        stillUntilMs[id] = nowMs + ms;
         run(ms);
-        delayMs[id] = 2;
+    }
+
+    /** Each broker stands still for 100 ms up to {@code longestMs}, at random, once in {@code everyMs} on average. */
+    private void runAtFullLoad(int ms, int everyMs, int longestMs, Random random) {
+        for (int endMs = nowMs + ms; nowMs < endMs; run(1)) {
+            for (int id = 1; id <= 3; id++) {
+                if (nowMs > stillUntilMs[id] && random.nextInt(everyMs) == 0) {
+                    int stillMs = 100 + random.nextInt(longestMs - 99);
+                    if (id == 1) {
+                        pauseLeader(stillMs);
+                    } else {
+                        stillUntilMs[id] = nowMs + stillMs;
+                    }
+                }
+            }
+        }
+    }
+
+    private List<Explanation.Slow> calledSlow() {
+        return leader.explain(new MonoTime(nowMs)).leadership().slow();
     }
 
     private void pauseLeader(int ms) {
@@ -141,17 +170,15 @@ class SlowReplicasTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {40, 50, 100, 5_000})
-    void slowFollowerLeavesAtOnceAndReturnsWhenItKeepsUp(int delay) {
+    @ValueSource(ints = {40, 50, 100, 400})
+    void followerThatIsAlwaysLateLeavesAndReturnsWhenItKeepsUp(int delay) {
         start("", "", "");
         delayMs[3] = delay;
-        run(150);
+        run(1_400);
         assertThat(changes).containsExactly("[1, 2]");
         run(60_000);
         assertThat(leader.logEnd() - leader.highWatermark()).isLessThan(2);
-        assertThat(leader.explain(new MonoTime(nowMs)).leadership().slow())
-                .singleElement()
-                .matches(slow -> slow.broker() == 3 && slow.ageMs() >= 60_000);
+        assertThat(calledSlow()).singleElement().matches(slow -> slow.broker() == 3 && slow.ageMs() >= 60_000);
         delayMs[3] = 2;
         run(4_900);
         assertThat(changes).hasSize(1);
@@ -160,26 +187,118 @@ class SlowReplicasTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1000, 1", "7000, 3", "15000, 5"})
-    void stutteringFollowerEndsUpOutside(int betweenMs, int expectedChanges) {
+    @CsvSource({
+        // stall, time between two stalls, the stall in which the follower leaves (0 for none)
+        "175, 1000, 0",
+        "500, 3000, 0",
+        "1000, 5000, 0",
+        "1300, 5000, 1",
+        "1000, 1000, 2",
+        "900, 1100, 2",
+        "500, 500, 3",
+        "150, 150, 11"
+    })
+    void followerLeavesIfItIsLateAgainAndAgainOrOnceForLong(int stallMs, int betweenMs, int leavesIn) {
         start("", "", "");
-        for (int i = 0; i < 10; i++) {
-            stall(3, 1_000);
+        int stalls = 0;
+        while (changes.isEmpty() && stalls < 30) {
+            run(betweenMs);
+            stall(3, stallMs);
+            stalls++;
+        }
+        assertThat(changes.isEmpty() ? 0 : stalls).isEqualTo(leavesIn);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 1000, 1", "150, 150, 1", "1500, 500, 3", "1500, 7000, 5"})
+    void stutteringFollowerEndsUpOutside(int stallMs, int betweenMs, int expectedChanges) {
+        start("", "", "");
+        while (nowMs < 120_000) {
+            stall(3, stallMs);
             run(betweenMs);
         }
         assertThat(changes).hasSize(expectedChanges).endsWith("[1, 2]");
     }
 
-    @Test
-    void followerOfAnIdlePartitionReturnsAfterTheLagLimit() {
+    @ParameterizedTest
+    @CsvSource({"1500, 1", "1500, 0", "20000, 1"})
+    void followerThatWasLateOnceReturnsAsSoonAsItHasCaughtUp(int stallMs, int loadAfterwards) {
         start("", "", "");
-        stall(3, 500);
+        stall(3, stallMs);
+        assertThat(changes).containsExactly("[1, 2]");
+        assertThat(calledSlow()).singleElement().matches(slow -> slow.probationMs() == 0);
+        offsets = loadAfterwards;
+        run(20);
+        assertThat(changes).containsExactly("[1, 2]", "[1, 2, 3]");
+        stall(3, 175);
+        run(5_000);
+        assertThat(changes).hasSize(2);
+    }
+
+    @Test
+    void killedFollowerIsNotCalledSlow() {
+        start("", "", "");
+        sessions.get(3).disconnected();
+        stall(3, 2_000);
+        assertThat(reasons).singleElement().asString().contains("no connection").doesNotContain("slow");
+        assertThat(calledSlow()).isEmpty();
+        run(20);
+        assertThat(changes).containsExactly("[1, 2]", "[1, 2, 3]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 300", "500, 500", "2000, 500", "8000, 500"})
+    void tenMinutesInWhichAllBrokersAreLateNowAndThenChangeNothing(int everyMs, int longestMs) {
+        start("", "", "");
+        runAtFullLoad(600_000, everyMs, longestMs, new Random(everyMs + longestMs));
+        assertThat(reasons).isEmpty();
+    }
+
+    @Test
+    void stutteringFollowerLeavesInItsSecondStallAlsoAfterFullLoad() {
+        start("", "", "");
+        runAtFullLoad(60_000, 2_000, 500, new Random(1));
+        run(500);
+        for (int i = 1; i <= 10; i++) {
+            stall(3, 1_000);
+            assertThat(changes).hasSize(i < 2 ? 0 : 1);
+            run(1_000);
+        }
+    }
+
+    @Test
+    void oneLongPauseOfTheLeaderHidesNoStutteringFollower() {
+        start("", "", "");
+        pauseLeader(2_000);
+        step(new ReplicaEvent.Tick(2_000));
+        for (int i = 0; i < 2; i++) {
+            run(1_000);
+            stall(3, 1_000);
+        }
+        assertThat(changes).containsExactly("[1, 2]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 500, true", "100, 500, false", "300, 3000, false", "300, 4000, true"})
+    void theKeyScalesTheLimits(int key, int stallMs, boolean leaves) {
+        slowMs = key;
+        start("", "", "");
+        stall(3, stallMs);
+        assertThat(changes).hasSize(leaves ? 1 : 0);
+    }
+
+    @Test
+    void followerOfAnIdlePartitionEndsItsProbationAfterTheLagLimit() {
+        start("", "", "");
+        stall(3, 1_000);
+        run(1_000);
+        stall(3, 800);
         offsets = 0;
-        stall(3, 500);
+        stall(3, 200);
         run(29_000);
         assertThat(changes).hasSize(1);
         run(1_100);
-        assertThat(changes).endsWith("[1, 2, 3]");
+        assertThat(changes).containsExactly("[1, 2]", "[1, 2, 3]");
     }
 
     @ParameterizedTest
@@ -201,10 +320,12 @@ class SlowReplicasTest {
     @Test
     void hiccupsThatRemoveNoFollowerKeepNoneOutForLong() {
         start("", "", "");
-        stall(3, 200);
-        for (int i = 0; i < 10; i++) {
-            run(4_000);
-            stall(3, 80);
+        stall(3, 1_000);
+        run(1_000);
+        stall(3, 1_000);
+        for (int i = 0; i < 2; i++) {
+            run(3_000);
+            stall(3, 175);
         }
         assertThat(changes).containsExactly("[1, 2]", "[1, 2, 3]");
     }
@@ -241,7 +362,7 @@ class SlowReplicasTest {
         minIsr = 1;
         start("", "", "");
         delayMs[3] = 100_000;
-        run(1_000);
+        run(2_000);
         stall(2, 5_000);
         assertThat(changes).containsExactly("[1, 2]");
     }
@@ -250,7 +371,7 @@ class SlowReplicasTest {
     void followerReturnsAndStaysWhenTheIsrFallsToItsBound() {
         start("", "", "", "");
         delayMs[3] = 100;
-        run(1_000);
+        run(2_000);
         brokers.put(4, new BrokerView(4, 4, false));
         commit(1, 0, List.of(1, 2));
         run(200);
@@ -308,7 +429,7 @@ class SlowReplicasTest {
         run(1_000);
         assertThat(changes).isEmpty();
         delayMs[1] = 100;
-        run(300);
+        run(1_300);
         assertThat(changes).singleElement().asString().contains("replica 1 is slow: its disk");
     }
 
@@ -319,7 +440,7 @@ class SlowReplicasTest {
         offsets = load;
         delayMs[2] = 100;
         delayMs[3] = 100;
-        run(3_000);
+        run(4_000);
         assertThat(changes).hasSize(handOvers).allMatch(reason -> reason.contains("all followers need"));
     }
 
