@@ -106,6 +106,9 @@ public final class TransactionLevel {
 
     private Optional<Refusal> obstacle(Map<Integer, Integer> voters) {
         ClusterImage cluster = image.get();
+        if (cluster.level() == 0) {
+            return notYet("this broker has no metadata");
+        }
         List<Integer> silent = voters.keySet().stream()
                 .filter(id -> voters.get(id) == 0)
                 .sorted()
@@ -120,7 +123,7 @@ public final class TransactionLevel {
         if (!silent.isEmpty()) {
             return notYet("controllers " + silent + " did not report the levels that they can read; start them");
         }
-        return cluster.level() == 0 ? notYet("this broker has no metadata") : Optional.empty();
+        return Optional.empty();
     }
 
     private CompletionStage<Optional<Refusal>> submit(Map<Integer, Integer> voters) {
