@@ -46,13 +46,7 @@ public record KeyframeFile(Path path, long term, long index) {
     /** Returns the image, or null if the file is gone or cannot be read. One that cannot be read is a finding, too. */
     public ClusterImage load(Consumer<Finding> findings) {
         try {
-            byte[] bytes = Files.readAllBytes(path);
-            String problem = digestProblem(bytes);
-            if (problem != null) {
-                findings.accept(Finding.damage(path, -1, problem));
-                return null;
-            }
-            ClusterImage image = SnapshotCodec.decode(bytes);
+            ClusterImage image = SnapshotCodec.decode(verifiedBytes());
             if (image.index() > index) {
                 findings.accept(Finding.damage(
                         path, -1, "holds the image at index " + image.index() + ", but its name says " + index));
@@ -62,6 +56,8 @@ public record KeyframeFile(Path path, long term, long index) {
         } catch (NoSuchFileException e) {
             // A running node removes old snapshots.
             return null;
+        } catch (DamagedException e) {
+            findings.accept(Finding.damage(path, -1, e.problem));
         } catch (UnreadableException | IllegalStateException e) {
             findings.accept(Finding.damage(path, -1, e.getMessage()));
         } catch (IOException e) {
@@ -70,18 +66,36 @@ public record KeyframeFile(Path path, long term, long index) {
         return null;
     }
 
-    private String digestProblem(byte[] bytes) throws IOException {
+    /** The bytes of a snapshot do not match its digest, or there is no digest. */
+    public static final class DamagedException extends IOException {
+        private final String problem;
+
+        private DamagedException(Path path, String problem) {
+            super(path + " is damaged: " + problem);
+            this.problem = problem;
+        }
+    }
+
+    /** Returns the content of the file. Throws {@link DamagedException} unless the digest beside it confirms the content. */
+    public byte[] verifiedBytes() throws IOException {
+        Path digest = digestOf(path);
+        // Read the digest first: a running node deletes it last, so only the snapshot can vanish between the two reads.
         String stored;
         try {
-            stored = Files.readString(digestOf(path), StandardCharsets.US_ASCII);
+            stored = Files.readString(digest, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {
-            return null;
+            if (Files.exists(path)) {
+                throw new DamagedException(path, digest.getFileName() + " is missing");
+            }
+            throw new NoSuchFileException(path.toString());
         }
+        byte[] bytes = Files.readAllBytes(path);
         String computed = md5(bytes);
-        return stored.strip().startsWith(computed)
-                ? null
-                : "the digest of its data is " + computed + ", not that of "
-                        + digestOf(path).getFileName();
+        if (!stored.strip().startsWith(computed)) {
+            throw new DamagedException(
+                    path, "the digest of its data is " + computed + ", not that of " + digest.getFileName());
+        }
+        return bytes;
     }
 
     /** Returns the digest as it is written in digest files. */

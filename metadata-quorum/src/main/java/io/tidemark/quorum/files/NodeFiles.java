@@ -33,7 +33,12 @@ public record NodeFiles(
     public static final String QUORUM = "quorum";
     public static final String HISTORY = "history";
 
-    private static final String CURRENT = "current";
+    /** The folder of the log, in that of a group. */
+    public static final String CURRENT = "current";
+
+    /** The folder of the snapshots, in that of a group. */
+    public static final String SNAPSHOTS = "sm";
+
     private static final Set<String> OF_RATIS = Set.of("raft-meta", "raft-meta.conf");
     private static final String TEMPORARY = ".tmp";
 
@@ -54,7 +59,7 @@ public record NodeFiles(
         // The log comes last, because its file counts if both folders have it.
         look(history, segments, keyframes, findings);
         if (group != null) {
-            look(group.resolve("sm"), segments, keyframes, findings);
+            look(group.resolve(SNAPSHOTS), segments, keyframes, findings);
             look(group.resolve(CURRENT), segments, keyframes, findings);
         }
         return new NodeFiles(
@@ -148,6 +153,9 @@ public record NodeFiles(
     private static void add(TreeMap<Long, KeyframeFile> keyframes, KeyframeFile keyframe, List<Finding> findings) {
         if (Files.exists(KeyframeFile.digestOf(keyframe.path()))) {
             keyframes.put(keyframe.index(), keyframe);
+        } else if (keyframe.path().getParent().endsWith(SNAPSHOTS) && Files.exists(keyframe.path())) {
+            // A controller writes the digest first and deletes it last.
+            findings.add(Finding.damage(keyframe.path(), -1, "its digest is missing"));
         } else {
             findings.add(Finding.note(keyframe.path(), -1, "a snapshot without its digest is not finished"));
         }

@@ -5,6 +5,7 @@ import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.quorum.files.DirectorySource;
 import io.tidemark.quorum.files.MetadataSource;
+import io.tidemark.quorum.ratis.LiveSource;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -78,7 +79,8 @@ final class LogOptions {
         if (controllers != null && controller != null) {
             sources.add(live(output));
         } else if (controllers != null) {
-            sources.addAll(LiveSource.connectAll(voters(), requiredClusterId(), transport(), output));
+            sources.addAll(
+                    LiveSource.connectAll(voters(), requiredClusterId(), transport(), output::finding, output::remark));
         }
         if (sources.isEmpty()) {
             throw usage("name a controller's directory with --dir");
@@ -90,7 +92,7 @@ final class LogOptions {
         if (controllers == null) {
             throw usage("name a controller's directory with --dir");
         }
-        return LiveSource.connect(voters(), requiredClusterId(), transport(), controller, output);
+        return LiveSource.connect(voters(), requiredClusterId(), transport(), controller, output::finding);
     }
 
     ParameterException usage(String what) {

@@ -71,8 +71,23 @@ final class HistoryKeeper {
                     // Link the digest first: a snapshot without a digest counts as unfinished.
                     link(KeyframeFile.digestOf(file));
                     link(file);
+                } else if (keyframe != null && wasRewritten(file)) {
+                    Files.deleteIfExists(history.resolve(file.getFileName()));
+                    Files.deleteIfExists(KeyframeFile.digestOf(history.resolve(file.getFileName())));
+                    link(KeyframeFile.digestOf(file));
+                    link(file);
                 }
             }
+        }
+    }
+
+    /** True if the history has an earlier file of that name, as after the repair of a snapshot. */
+    private boolean wasRewritten(Path snapshot) throws IOException {
+        try {
+            return Files.exists(KeyframeFile.digestOf(snapshot))
+                    && !Files.isSameFile(snapshot, history.resolve(snapshot.getFileName()));
+        } catch (NoSuchFileException e) {
+            return false;
         }
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.Requester;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.quorum.files.NodeFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -63,7 +64,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final NodeClock clock;
     private final FatalHandler fatal;
     private final Proposals proposals;
-    private final SnapshotStore snapshots = new SnapshotStore();
+    private final SnapshotStore snapshots;
+    private final RatisSyncs syncs;
     private final RecordFeed feed;
     private final AtomicLong voidEntries = new AtomicLong();
     private final AtomicLong appliedBytes = new AtomicLong();
@@ -80,14 +82,18 @@ final class MetadataStateMachine extends BaseStateMachine {
     private volatile QuorumQuery.Recovery recovery = QuorumQuery.Recovery.NONE;
 
     MetadataStateMachine(
-            int nodeId,
+            QuorumSettings settings,
             DecisionMaker decisions,
             NodeClock clock,
             RandomGenerator random,
             FatalHandler fatal,
-            Path directory,
-            HistoryKeeper historyKeeper) {
-        this.nodeId = nodeId;
+            HistoryKeeper historyKeeper,
+            RatisSyncs syncs) {
+        Path directory = settings.directory();
+        this.nodeId = settings.nodeId();
+        this.snapshots = new SnapshotStore(
+                QuorumStorage.group(directory, settings.clusterId()).resolve(NodeFiles.SNAPSHOTS));
+        this.syncs = syncs;
         this.decisions = decisions;
         this.clock = clock;
         this.fatal = fatal;
@@ -157,6 +163,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         super.initialize(server, groupId, storage);
         getLifeCycle().transition(LifeCycle.State.STARTING);
         snapshots.init(storage);
+        syncs.started();
         restore();
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
@@ -164,6 +171,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** Called before an installed snapshot replaces the local state. Ratis requires the state PAUSED for that. */
     @Override
     public void pause() {
+        syncs.snapshotReceived();
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
             getLifeCycle().transition(LifeCycle.State.PAUSING);
             getLifeCycle().transition(LifeCycle.State.PAUSED);
@@ -183,7 +191,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        snapshots.rescan();
+        syncs.snapshotInstalled();
         restore();
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
@@ -199,6 +207,11 @@ final class MetadataStateMachine extends BaseStateMachine {
             LOG.info("restored the metadata from the snapshot at index {}", loaded.index());
         }
         feed.reset(applied.image().index());
+    }
+
+    @Override
+    public DataApi data() {
+        return syncs;
     }
 
     @Override
@@ -218,6 +231,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     public void close() {
         historyReads.close();
         feed.close();
+        syncs.close();
     }
 
     // --- deciding (leader)
@@ -383,6 +397,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         LOG.info("the active controller is {}", leader == null ? "unknown" : leader);
         if (leader != null) {
+            syncs.termBegins();
             counts.newLeader(info().getCurrentTerm());
         }
     }

@@ -7,7 +7,6 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumQuery.Recovery;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
-import io.tidemark.node.Uuids;
 import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.RecoveryFile;
 import java.io.IOException;
@@ -51,14 +50,11 @@ public final class NewQuorum {
                     .orElseThrow(() -> new IOException(file
                             + " must be named snapshot.TERM_INDEX, as metadata-log.sh export"
                             + " DIRECTORY names it: the log continues at the index in the name"));
-            byte[] bytes = Files.readAllBytes(file);
             Path digest = KeyframeFile.digestOf(file);
-            if (!Files.exists(digest)) {
+            if (Files.exists(file) && !Files.exists(digest)) {
                 throw new IOException(digest + " is missing; export writes it together with the image");
             }
-            if (!Files.readString(digest, StandardCharsets.US_ASCII).strip().startsWith(KeyframeFile.md5(bytes))) {
-                throw new IOException(file + " is damaged: the digest of its data is not that of " + digest);
-            }
+            byte[] bytes = keyframe.verifiedBytes();
             try {
                 ClusterImage image = SnapshotCodec.decode(bytes);
                 if (image.index() > keyframe.index() || image.level() == 0) {
@@ -118,8 +114,7 @@ public final class NewQuorum {
     public static void write(Path directory, int nodeId, String clusterId, List<QuorumVoter> voters, Beginning from)
             throws IOException {
         prepare(directory, nodeId, clusterId);
-        Path group = QuorumStorage.root(directory)
-                .resolve(Uuids.quorumGroup(clusterId).toString());
+        Path group = QuorumStorage.group(directory, clusterId);
         Path snapshots = Files.createDirectories(group.resolve("sm"));
         Path current = Files.createDirectories(group.resolve("current"));
         // Delete the files of an earlier attempt: of two snapshots Ratis would use the one with the higher index.

@@ -72,7 +72,7 @@ final class PortGuard implements ServerInterceptor {
      *
      * @param identity empty for a plain port
      */
-    static Parameters parameters(Optional<NodeIdentity> identity) {
+    static Parameters parameters(Optional<NodeIdentity> identity, RatisSyncs syncs) {
         Parameters parameters = RatisProperties.parameters(identity);
         PortGuard guard = new PortGuard(identity.isPresent());
         CommitBound bound = new CommitBound();
@@ -80,6 +80,7 @@ final class PortGuard implements ServerInterceptor {
             identity.ifPresent(own -> builder.protocolNegotiator(new Handshakes(own)));
             return builder.intercept(guard)
                     .intercept(bound)
+                    .intercept(syncs.beforeAnswers())
                     .maxInboundMessageSize(MAX_REQUEST_BYTES)
                     .maxConcurrentCallsPerConnection(MAX_CALLS)
                     .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_S);

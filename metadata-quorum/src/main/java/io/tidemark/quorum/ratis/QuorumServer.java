@@ -47,6 +47,7 @@ public final class QuorumServer implements AutoCloseable {
         this.settings = settings;
         QuorumStorage.requireNotRemoved(settings.directory());
         QuorumStorage.requireImage(settings.directory());
+        SnapshotRepair.run(settings);
         boolean joining = QuorumStorage.joining(settings.directory());
         RaftGroup founders = RatisProperties.group(settings.clusterId(), settings.voters());
         // A joining controller belongs to no group until the active controller adds it.
@@ -56,8 +57,8 @@ public final class QuorumServer implements AutoCloseable {
                 settings.directory().resolve(NodeFiles.HISTORY),
                 settings.history().maxAgeMs(),
                 settings.history().maxBytes());
-        machine = new MetadataStateMachine(
-                settings.nodeId(), decisions, clock, new SecureRandom(), fatal, settings.directory(), history);
+        RatisSyncs syncs = new RatisSyncs(QuorumStorage.group(settings.directory(), settings.clusterId()), fatal);
+        machine = new MetadataStateMachine(settings, decisions, clock, new SecureRandom(), fatal, history, syncs);
         machine.membership().removedIf(this::wasRemoved);
         FirstEntry first = new FirstEntry(settings);
         requireFreePort(settings.bindHost(), settings.self().port());
@@ -71,7 +72,7 @@ public final class QuorumServer implements AutoCloseable {
                 .setServerId(RatisProperties.peerId(settings.nodeId()))
                 .setGroup(group)
                 .setProperties(RatisProperties.server(settings, forming ? votersBefore() : 0))
-                .setParameters(PortGuard.parameters(settings.security().identity()))
+                .setParameters(PortGuard.parameters(settings.security().identity(), syncs))
                 .setStateMachine(machine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
@@ -280,19 +281,13 @@ public final class QuorumServer implements AutoCloseable {
                 .orElse(null);
     }
 
-    private List<QuorumVoter> others() {
-        return settings.voters().stream()
-                .filter(voter -> voter.id() != nodeId())
-                .toList();
-    }
-
     /**
      * Throws {@link OtherClusterException} if so many of the other controllers belong to another cluster that this one
      * would wait for an active controller forever. Asks each of them once. Blocks for a few seconds if one does not
      * answer.
      */
     public void requireSameCluster() throws OtherClusterException {
-        List<QuorumVoter> others = others();
+        List<QuorumVoter> others = settings.others();
         if (others.isEmpty()) {
             return;
         }
@@ -310,7 +305,7 @@ public final class QuorumServer implements AutoCloseable {
      * they do not answer.
      */
     private boolean wasRemoved() {
-        List<QuorumVoter> others = others();
+        List<QuorumVoter> others = settings.others();
         if (others.isEmpty()) {
             return false;
         }

@@ -113,6 +113,11 @@ public record QuorumSettings(
         return new QuorumAdmin(known, clusterId, rpc, security.identity(), patienceMs, false);
     }
 
+    /** The other controllers that this one is configured with. */
+    List<QuorumVoter> others() {
+        return voters.stream().filter(voter -> voter.id() != nodeId).toList();
+    }
+
     QuorumVoter self() {
         return self(voters, nodeId);
     }

@@ -3,6 +3,7 @@ package io.tidemark.quorum.ratis;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.Uuids;
 import io.tidemark.quorum.files.NodeFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
+import org.apache.ratis.util.FileUtils;
 
 /**
  * Finds and marks the quorum's files in a node's directory. A controller that has voted must not return without its
@@ -27,6 +29,9 @@ final class QuorumStorage {
 
     /** scripts/cluster.sh writes this file too. */
     private static final String REMOVED = "quorum.removed";
+
+    /** The last folder of a group whose snapshot could not be repaired. Nothing reads it. */
+    static final String SET_ASIDE = "quorum.damaged";
 
     private QuorumStorage() {}
 
@@ -88,6 +93,21 @@ final class QuorumStorage {
 
     static Path root(Path directory) {
         return directory.resolve(NodeFiles.QUORUM);
+    }
+
+    /** The folder in which Ratis keeps the log, the vote and the snapshots of that cluster. */
+    static Path group(Path directory, String clusterId) {
+        return root(directory).resolve(Uuids.quorumGroup(clusterId).toString());
+    }
+
+    /** Moves the log, the vote and the snapshots aside, so that the controller joins the quorum like a new one. */
+    static void joinAgain(Path directory, String clusterId) throws IOException {
+        Files.write(directory.resolve(NodeDirectory.JOINING), new byte[0]);
+        sync(directory);
+        Path aside = directory.resolve(SET_ASIDE);
+        FileUtils.deleteFully(aside);
+        Files.move(group(directory, clusterId), aside);
+        sync(root(directory));
     }
 
     /**

@@ -6,15 +6,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
@@ -29,21 +29,17 @@ import org.apache.ratis.util.MD5FileUtil;
  * folder.
  */
 final class SnapshotStore implements StateMachineStorage {
-    private volatile Path folder;
+    private final Path folder;
     private volatile SingleFileSnapshotInfo latest;
     private volatile SingleFileSnapshotInfo written;
 
-    @Override
-    public void init(RaftStorage storage) throws IOException {
-        folder = storage.getStorageDir().getStateMachineDir().toPath();
-        Files.createDirectories(folder);
-        rescan();
+    SnapshotStore(Path folder) {
+        this.folder = folder;
     }
 
-    /** Adopts the latest snapshot on disk, at the start and after an installed snapshot has replaced the folder. */
-    void rescan() throws IOException {
-        List<SingleFileSnapshotInfo> found = list();
-        latest = found.isEmpty() ? null : found.get(0);
+    @Override
+    public void init(RaftStorage storage) throws IOException {
+        Files.createDirectories(folder);
     }
 
     /** The adopted snapshot, or null. */
@@ -52,42 +48,82 @@ final class SnapshotStore implements StateMachineStorage {
         return latest;
     }
 
-    /** Reads and verifies the adopted snapshot; returns null if there is none. */
-    AppliedState load() throws IOException {
-        SingleFileSnapshotInfo info = latest;
-        if (info == null) {
+    /**
+     * Verifies, adopts and returns the latest snapshot on disk, at the start and after an installed snapshot has
+     * replaced the folder. Returns null if there is none.
+     */
+    synchronized AppliedState load() throws IOException {
+        List<KeyframeFile> found = list();
+        if (found.isEmpty()) {
+            latest = null;
             return null;
         }
-        Path path = info.getFile().getPath();
-        MD5FileUtil.verifySavedMD5(path.toFile(), info.getFile().getFileDigest());
-        return new AppliedState(SnapshotCodec.decode(Files.readAllBytes(path)), info.getTerm(), info.getIndex());
+        KeyframeFile snapshot = found.get(0);
+        byte[] bytes = snapshot.verifiedBytes();
+        AppliedState state = new AppliedState(SnapshotCodec.decode(bytes), snapshot.term(), snapshot.index());
+        latest = new SingleFileSnapshotInfo(new FileInfo(snapshot.path(), digest(bytes)), state.term(), state.index());
+        return state;
+    }
+
+    /** Returns what is wrong with the file of the adopted snapshot, or null if it is intact or there is none. */
+    String damage() {
+        SingleFileSnapshotInfo adopted = latest;
+        return adopted == null
+                ? null
+                : damage(new KeyframeFile(adopted.getFile().getPath(), adopted.getTerm(), adopted.getIndex()));
+    }
+
+    /** Returns what is wrong with that file, or null if it is intact. */
+    static String damage(KeyframeFile snapshot) {
+        try {
+            snapshot.verifiedBytes();
+            return null;
+        } catch (KeyframeFile.DamagedException e) {
+            return e.getMessage();
+        } catch (NoSuchFileException e) {
+            return snapshot.path() + " is missing";
+        } catch (IOException e) {
+            return snapshot.path() + " cannot be read: " + e;
+        }
     }
 
     /** Writes a snapshot durably; {@link #adoptWritten} adopts it later. */
     void write(AppliedState state) throws IOException {
+        byte[] bytes = SnapshotCodec.encode(state.image());
         Path file = folder.resolve(KeyframeFile.nameOf(state.term(), state.index()));
         Path temporary = folder.resolve(file.getFileName() + ".tmp");
         try {
-            write(state, temporary);
+            write(bytes, temporary);
         } catch (IOException e) {
             // If the disk is full, the log needs this space.
             Files.deleteIfExists(temporary);
             throw e;
         }
-        // Write the digest first: a snapshot without a digest counts as unfinished.
-        MD5Hash digest = MD5FileUtil.computeMd5ForFile(temporary.toFile());
+        // Write the digest first: a snapshot without a digest counts as damaged.
+        MD5Hash digest = digest(bytes);
         MD5FileUtil.saveMD5File(file.toFile(), digest);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel directory = FileChannel.open(folder)) {
-            directory.force(true);
-        }
+        QuorumStorage.sync(folder);
         written = new SingleFileSnapshotInfo(new FileInfo(file, digest), state.term(), state.index());
+        replaceAdopted(written);
     }
 
-    private static void write(AppliedState state, Path temporary) throws IOException {
+    /** Ratis asks for no snapshot at the index of the adopted one, but must send the new file with its own digest. */
+    private synchronized void replaceAdopted(SingleFileSnapshotInfo rewritten) {
+        if (latest != null && latest.getIndex() == rewritten.getIndex()) {
+            latest = rewritten;
+        }
+    }
+
+    /** The digest comes from the bytes in memory, so that it cannot confirm what a disk has changed. */
+    private static MD5Hash digest(byte[] bytes) {
+        return MD5Hash.newInstance(HexFormat.of().parseHex(KeyframeFile.md5(bytes)));
+    }
+
+    private static void write(byte[] content, Path temporary) throws IOException {
         try (FileChannel channel = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(SnapshotCodec.encode(state.image()));
+            ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
@@ -98,7 +134,7 @@ final class SnapshotStore implements StateMachineStorage {
     /**
      * Adopts the last snapshot written, if it is newer. Returns the index of the adopted snapshot, -1 if there is none.
      */
-    long adoptWritten() {
+    synchronized long adoptWritten() {
         SingleFileSnapshotInfo candidate = written;
         SingleFileSnapshotInfo present = latest;
         if (candidate != null && (present == null || candidate.getIndex() > present.getIndex())) {
@@ -119,28 +155,21 @@ final class SnapshotStore implements StateMachineStorage {
         if (kept <= 0 || adopted == null) {
             return;
         }
-        List<SingleFileSnapshotInfo> found = list();
-        found.removeIf(info -> info.getIndex() > adopted.getIndex());
-        for (SingleFileSnapshotInfo old : found.subList(Math.min(kept, found.size()), found.size())) {
-            Path path = old.getFile().getPath();
-            Files.deleteIfExists(path);
-            Files.deleteIfExists(KeyframeFile.digestOf(path));
+        for (KeyframeFile old : list().stream()
+                .filter(one -> one.index() <= adopted.getIndex())
+                .skip(kept)
+                .toList()) {
+            Files.deleteIfExists(old.path());
+            Files.deleteIfExists(KeyframeFile.digestOf(old.path()));
         }
     }
 
-    /** Lists the finished snapshots, latest first. */
-    private List<SingleFileSnapshotInfo> list() throws IOException {
-        List<SingleFileSnapshotInfo> found = new ArrayList<>();
+    /** Lists the snapshots, latest first. */
+    private List<KeyframeFile> list() throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
-            for (Path path : (Iterable<Path>) files::iterator) {
-                KeyframeFile snapshot = KeyframeFile.parse(path).orElse(null);
-                if (snapshot != null && Files.exists(KeyframeFile.digestOf(path))) {
-                    FileInfo file = new FileInfo(path, MD5FileUtil.readStoredMd5ForFile(path.toFile()));
-                    found.add(new SingleFileSnapshotInfo(file, TermIndex.valueOf(snapshot.term(), snapshot.index())));
-                }
-            }
+            return files.flatMap(path -> KeyframeFile.parse(path).stream())
+                    .sorted(Comparator.comparingLong(KeyframeFile::index).reversed())
+                    .toList();
         }
-        found.sort(Comparator.comparing(SingleFileSnapshotInfo::getIndex).reversed());
-        return found;
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.node.Threads;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -12,16 +13,20 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Writes snapshots by size and by time, independently on every replica and not on the applying thread. Then asks Ratis
  * to adopt the snapshot and to purge its log. If a snapshot cannot be written, the log grows and this class retries.
+ * It also verifies the adopted snapshot, and replaces a damaged one while the state is still in memory.
  */
 final class Snapshotter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
     private static final long CHECK_MS = 1_000;
+    private static final long VERIFY_MS = 60_000;
     private static final long ADOPT_TIMEOUT_MS = 10_000;
 
     private final MetadataStateMachine machine;
@@ -37,6 +42,8 @@ final class Snapshotter implements AutoCloseable {
     private long lastMs;
     private long lastBytes;
     private long lastTip;
+    private long verifiedMs;
+    private boolean damaged;
 
     Snapshotter(
             MetadataStateMachine machine,
@@ -53,6 +60,7 @@ final class Snapshotter implements AutoCloseable {
         this.intervalMs = settings.snapshotIntervalMs();
         this.maxBytes = settings.snapshotBytes();
         this.lastMs = clock.mono().ms();
+        this.verifiedMs = lastMs;
         this.lastTip = machine.applied().image().index();
         this.thread =
                 new ScheduledThreadPoolExecutor(1, Threads.daemon("controller-" + settings.nodeId() + "-snapshots"));
@@ -64,8 +72,38 @@ final class Snapshotter implements AutoCloseable {
         boolean byTime = intervalMs > 0
                 && clock.mono().ms() - lastMs >= intervalMs
                 && machine.applied().image().index() > lastTip;
-        if (bySize || byTime) {
+        if (bySize || byTime || isDamaged()) {
             takeNow();
+        }
+    }
+
+    /** A follower refuses a damaged snapshot and receives it again and again, so one that is needed is verified often. */
+    private boolean isDamaged() {
+        long now = clock.mono().ms();
+        if (!damaged && now - verifiedMs >= (isNeededByAFollower() ? CHECK_MS : VERIFY_MS)) {
+            verifiedMs = now;
+            SnapshotInfo adopted = machine.getLatestSnapshot();
+            String damage = machine.snapshots().damage();
+            // A snapshot of the active controller may have replaced the file meanwhile.
+            damaged = damage != null
+                    && machine.getLifeCycleState() == LifeCycle.State.RUNNING
+                    && adopted == machine.getLatestSnapshot();
+            if (damaged) {
+                LOG.warn("{}. This controller writes a new snapshot; check its disk", damage);
+            }
+        }
+        return damaged;
+    }
+
+    private boolean isNeededByAFollower() {
+        try {
+            RaftServer.Division division = server.getDivision(groupId);
+            long[] next = division.getInfo().getFollowerNextIndices();
+            long start = division.getRaftLog().getStartIndex();
+            return next != null && Arrays.stream(next).anyMatch(index -> index <= start);
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("the division is closed", e);
+            return false;
         }
     }
 
@@ -84,6 +122,7 @@ final class Snapshotter implements AutoCloseable {
             }
             lastMs = clock.mono().ms();
             lastBytes = bytes;
+            damaged = false;
             lastTip = state.image().index();
             LOG.info("wrote a snapshot of the metadata at index {}", state.index());
             return true;

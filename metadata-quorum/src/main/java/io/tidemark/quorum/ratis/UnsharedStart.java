@@ -71,12 +71,13 @@ final class UnsharedStart {
                 return;
             }
         }
+        // Delete this file first: without a log and a snapshot it would show that both were lost.
+        Files.deleteIfExists(current.resolve("raft-meta.conf"));
         for (LogSegmentPath segment : segments) {
             LOG.info(
                     "deleting {}, which holds no metadata: this controller fetches the log from the others",
                     segment.getPath());
             Files.delete(segment.getPath());
         }
-        Files.deleteIfExists(current.resolve("raft-meta.conf"));
     }
 }

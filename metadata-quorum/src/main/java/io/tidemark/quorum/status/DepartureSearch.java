@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.Departures;
 import io.tidemark.model.metadata.QuorumQuery.HistoryAnswer;
 import io.tidemark.model.metadata.QuorumQuery.ReadHistory;
 import io.tidemark.model.metadata.QuorumQuery.StoredEntry;
+import io.tidemark.quorum.ratis.ControllerClient;
 import java.io.IOException;
 import java.time.ZoneId;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.quorum.ratis.ControllerClient;
 import io.tidemark.quorum.ratis.QuorumAdmin;
 import io.tidemark.tls.Operator;
 import java.io.IOException;

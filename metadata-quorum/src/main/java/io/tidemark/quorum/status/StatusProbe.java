@@ -5,6 +5,7 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.Threads;
+import io.tidemark.quorum.ratis.ControllerClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.tidemark.quorum.inspect;
+package io.tidemark.quorum.ratis;
 
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
@@ -13,18 +13,18 @@ import io.tidemark.model.metadata.QuorumQuery.StoredEntry;
 import io.tidemark.quorum.files.Finding;
 import io.tidemark.quorum.files.MetadataSource;
 import io.tidemark.quorum.files.RawEntry;
-import io.tidemark.quorum.status.ControllerClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Reads the log of a running controller, page by page. The controller reads its own files for this, on a thread that
  * nothing else waits for. Entries that are not committed there yet are left out.
  */
-final class LiveSource implements MetadataSource {
+public final class LiveSource implements MetadataSource {
     private static final long TIMEOUT_MS = 10_000;
     private static final int PAGE_BYTES = 2 * 1024 * 1024;
 
@@ -36,26 +36,26 @@ final class LiveSource implements MetadataSource {
 
     private final ControllerClient client;
     private final QuorumRpc rpc;
-    private final Output output;
+    private final Consumer<Finding> findings;
     private volatile HistoryAnswer latest;
 
-    private LiveSource(ControllerClient client, QuorumRpc rpc, Output output) {
+    private LiveSource(ControllerClient client, QuorumRpc rpc, Consumer<Finding> findings) {
         this.client = client;
         this.rpc = rpc;
-        this.output = output;
+        this.findings = findings;
     }
 
     /**
      * Connects to the controller {@code wanted}, or to the first one that answers if that is null. Throws IOException
      * with the reason of every controller if none answers.
      */
-    static LiveSource connect(
-            List<QuorumVoter> controllers, String clusterId, QuorumRpc rpc, Integer wanted, Output output)
+    public static LiveSource connect(
+            List<QuorumVoter> controllers, String clusterId, QuorumRpc rpc, Integer wanted, Consumer<Finding> findings)
             throws IOException {
         List<String> problems = new ArrayList<>();
         for (QuorumVoter controller : controllers) {
             if (wanted == null || wanted == controller.id()) {
-                LiveSource source = tryOne(controller, controllers, clusterId, rpc, output, problems);
+                LiveSource source = tryOne(controller, controllers, clusterId, rpc, findings, problems);
                 if (source != null) {
                     return source;
                 }
@@ -64,13 +64,18 @@ final class LiveSource implements MetadataSource {
         throw new IOException(problems.isEmpty() ? "unknown controller " + wanted : String.join("; ", problems));
     }
 
-    /** Connects to all controllers that answer and reports the others. Throws IOException if none answers. */
-    static List<LiveSource> connectAll(List<QuorumVoter> controllers, String clusterId, QuorumRpc rpc, Output output)
+    /** Connects to all controllers that answer and reports the others to {@code silent}. Throws IOException if none answers. */
+    public static List<LiveSource> connectAll(
+            List<QuorumVoter> controllers,
+            String clusterId,
+            QuorumRpc rpc,
+            Consumer<Finding> findings,
+            Consumer<String> silent)
             throws IOException {
         List<String> problems = new ArrayList<>();
         List<LiveSource> sources = new ArrayList<>();
         for (QuorumVoter controller : controllers) {
-            LiveSource source = tryOne(controller, controllers, clusterId, rpc, output, problems);
+            LiveSource source = tryOne(controller, controllers, clusterId, rpc, findings, problems);
             if (source != null) {
                 sources.add(source);
             }
@@ -78,8 +83,27 @@ final class LiveSource implements MetadataSource {
         if (sources.isEmpty()) {
             throw new IOException(String.join("; ", problems));
         }
-        problems.forEach(output::remark);
+        problems.forEach(silent);
         return sources;
+    }
+
+    /** Connects a controller to another one. Throws IOException or QueryFailedException if that one does not answer. */
+    static LiveSource ofPeer(QuorumSettings own, QuorumVoter peer) throws IOException {
+        ControllerClient client = new ControllerClient(
+                peer, List.of(peer), own.clusterId(), own.rpc(), own.security().identity(), TIMEOUT_MS);
+        return opened(client, own.rpc(), finding -> {});
+    }
+
+    private static LiveSource opened(ControllerClient client, QuorumRpc rpc, Consumer<Finding> findings)
+            throws IOException {
+        LiveSource source = new LiveSource(client, rpc, findings);
+        try {
+            source.page(Long.MAX_VALUE);
+            return source;
+        } catch (IOException | RuntimeException e) {
+            client.close();
+            throw e;
+        }
     }
 
     private static LiveSource tryOne(
@@ -87,18 +111,15 @@ final class LiveSource implements MetadataSource {
             List<QuorumVoter> all,
             String clusterId,
             QuorumRpc rpc,
-            Output output,
+            Consumer<Finding> findings,
             List<String> problems)
             throws IOException {
         ControllerClient client = new ControllerClient(controller, all, clusterId, rpc, TIMEOUT_MS);
-        LiveSource source = new LiveSource(client, rpc, output);
         try {
-            source.page(Long.MAX_VALUE);
-            return source;
+            return opened(client, rpc, findings);
         } catch (IOException | QueryFailedException | UnreadableException e) {
             problems.add("controller " + controller.id() + " (" + controller.address() + ") does not answer: "
                     + ControllerClient.firstLine(e));
-            client.close();
             return null;
         }
     }
@@ -112,7 +133,7 @@ final class LiveSource implements MetadataSource {
     private HistoryAnswer page(long from) throws IOException {
         latest = QueryCodec.decodeHistory(client.ask(new QuorumQuery.ReadHistory(from, PAGE_BYTES)));
         for (String finding : latest.findings()) {
-            output.finding(Finding.damage(null, -1, name() + ": " + finding));
+            findings.accept(Finding.damage(null, -1, name() + ": " + finding));
         }
         return latest;
     }
@@ -144,7 +165,7 @@ final class LiveSource implements MetadataSource {
             try {
                 return QueryCodec.decodeKeyframe(client.ask(new QuorumQuery.ReadKeyframe(ref.index())));
             } catch (QueryFailedException e) {
-                output.finding(Finding.note(null, -1, name() + ": " + e.getMessage()));
+                findings.accept(Finding.note(null, -1, name() + ": " + e.getMessage()));
                 return null;
             }
         }
@@ -206,7 +227,7 @@ final class LiveSource implements MetadataSource {
     }
 
     /** Waits a few seconds for a metadata entry at or after that index; returns true if there is one. */
-    boolean await(long index) throws IOException {
+    public boolean await(long index) throws IOException {
         if (rpc == QuorumRpc.GRPC) {
             return news(index, WAIT_MS);
         }

@@ -1,12 +1,10 @@
-package io.tidemark.quorum.status;
+package io.tidemark.quorum.ratis;
 
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.codec.AnswerParts;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.metadata.QuorumQuery;
-import io.tidemark.quorum.ratis.RatisProperties;
-import io.tidemark.quorum.ratis.TlsFailures;
 import io.tidemark.tls.NodeIdentity;
 import io.tidemark.tls.Operator;
 import java.io.Closeable;
@@ -25,17 +23,32 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.TimeDuration;
 
-/** Sends read requests to one controller, active or not, without retries, as the {@link Operator} of this process. */
+/** Sends read requests to one controller, active or not, without retries. */
 public final class ControllerClient implements Closeable {
     private final QuorumVoter controller;
     private final Optional<NodeIdentity> identity;
     private final RaftClient client;
 
-    /** @param timeoutMs time that an answer may take, milliseconds */
+    /**
+     * Creates the client of a tool, which speaks as the {@link Operator} of this process.
+     *
+     * @param timeoutMs time that an answer may take, milliseconds
+     */
     public ControllerClient(
             QuorumVoter controller, List<QuorumVoter> all, String clusterId, QuorumRpc rpc, long timeoutMs)
             throws IOException {
-        this.identity = Operator.current().identity();
+        this(controller, all, clusterId, rpc, Operator.current().identity(), timeoutMs);
+    }
+
+    /** @param identity empty for a plain port */
+    ControllerClient(
+            QuorumVoter controller,
+            List<QuorumVoter> all,
+            String clusterId,
+            QuorumRpc rpc,
+            Optional<NodeIdentity> identity,
+            long timeoutMs) {
+        this.identity = identity;
         this.controller = controller;
         RaftProperties properties = RatisProperties.common(rpc);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(timeoutMs, TimeUnit.MILLISECONDS));

@@ -1,0 +1,194 @@
+package io.tidemark.quorum.ratis;
+
+import io.tidemark.quorum.files.NodeFiles;
+import io.tidemark.quorum.files.SegmentFile;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+
+/**
+ * Syncs what Ratis 3.3.0 leaves unsynced, before a controller promises anything that rests on it (R7.101). Ratis syncs
+ * the content of its log and of its vote, but no directory and no snapshot that it receives. A failed sync ends the
+ * node. Thread-safe.
+ */
+final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
+    private final Path group;
+    private final Path current;
+    private final FatalHandler fatal;
+
+    /**
+     * The log file that is being written, whose name is durable.
+     *
+     * @param pin keeps the file system from giving {@code key} to a new file of the same name, after a truncation
+     */
+    private record OpenSegment(Path path, Object key, FileChannel pin) {}
+
+    /** Null if there is none. */
+    private OpenSegment open;
+
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    /** @param group the folder of {@link QuorumStorage#group} */
+    RatisSyncs(Path group, FatalHandler fatal) {
+        this.group = group;
+        this.current = group.resolve(NodeFiles.CURRENT);
+        this.fatal = fatal;
+    }
+
+    /** Called once Ratis has created or found its folders. The last process may have ended before a sync. */
+    void started() throws IOException {
+        for (Path folder : List.of(current, group, group.getParent())) {
+            QuorumStorage.sync(folder);
+        }
+    }
+
+    /** Called before this controller leads or follows in a term: makes the term and its own vote durable. */
+    void termBegins() {
+        orEnd(() -> QuorumStorage.sync(current));
+    }
+
+    /** Called when a snapshot has arrived in full, before Ratis deletes the snapshots and the log that it replaces. */
+    void snapshotReceived() {
+        orEnd(() -> syncReceived(group.resolve("tmp")));
+    }
+
+    private static void syncReceived(Path folder) throws IOException {
+        for (Path file : list(folder)) {
+            if (Files.isDirectory(file)) {
+                syncReceived(file);
+            } else if (file.getFileName().toString().contains(".corrupt")) {
+                // Ratis keeps every snapshot that arrived damaged, and never deletes one.
+                Files.delete(file);
+            } else {
+                QuorumStorage.syncFile(file);
+            }
+        }
+        QuorumStorage.sync(folder);
+    }
+
+    /** Called after Ratis has renamed the folder of a received snapshot. */
+    void snapshotInstalled() {
+        orEnd(() -> QuorumStorage.sync(group));
+    }
+
+    /** Ratis calls this before each sync of the log. Syncs the folder if the entries are in a new file. */
+    @Override
+    public synchronized CompletableFuture<Void> flush(long index) {
+        orEnd(() -> {
+            if (open == null || !isStillThere(open)) {
+                QuorumStorage.sync(current);
+                close();
+                open = openSegment();
+            }
+        });
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private static boolean isStillThere(OpenSegment segment) throws IOException {
+        try {
+            return Objects.equals(key(segment.path()), segment.key());
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    private OpenSegment openSegment() throws IOException {
+        for (Path file : list(current)) {
+            if (SegmentFile.parse(file).filter(SegmentFile::isOpen).isPresent()) {
+                return new OpenSegment(file, key(file), FileChannel.open(file));
+            }
+        }
+        return null;
+    }
+
+    private static Object key(Path file) throws IOException {
+        return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
+    }
+
+    /** Returns an interceptor that syncs before a vote or the confirmation of a snapshot leaves this controller. */
+    ServerInterceptor beforeAnswers() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                return next.startCall(new SyncedAnswers<>(call), headers);
+            }
+        };
+    }
+
+    private final class SyncedAnswers<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        SyncedAnswers(ServerCall<Q, A> call) {
+            super(call);
+        }
+
+        @Override
+        public void sendMessage(A answer) {
+            if (answer instanceof RequestVoteReplyProto) {
+                termBegins();
+            } else if (answer instanceof InstallSnapshotReplyProto) {
+                snapshotInstalled();
+            }
+            super.sendMessage(answer);
+        }
+    }
+
+    /** Runs the work to its end, although Ratis interrupts its threads at every change of role. */
+    private void orEnd(Work work) {
+        boolean interrupted = false;
+        for (boolean done = false; !done; ) {
+            interrupted |= Thread.interrupted();
+            done = attempt(work);
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns false if the work was interrupted. */
+    private boolean attempt(Work work) {
+        try {
+            work.run();
+        } catch (ClosedByInterruptException e) {
+            return false;
+        } catch (NoSuchFileException e) {
+            // The directory was deleted under the running controller, which its health port reports.
+            return true;
+        } catch (IOException e) {
+            fatal.fatal("the metadata log cannot be written", e);
+        }
+        return true;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (open != null) {
+            FileChannel pin = open.pin();
+            open = null;
+            orEnd(pin::close);
+        }
+    }
+}

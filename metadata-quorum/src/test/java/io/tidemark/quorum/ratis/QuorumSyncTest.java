@@ -1,0 +1,122 @@
+package io.tidemark.quorum.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.config.QuorumRpc;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.node.Uuids;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.util.ProtoUtils;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Watches the syncs of real controllers with the JDK's flight recorder. */
+@Tag("cluster")
+class QuorumSyncTest {
+    @TempDir
+    private Path folder;
+
+    private interface Step {
+        void take() throws IOException;
+    }
+
+    @Test
+    void newLogFilesReceivedSnapshotsAndVotesAreSynced() throws Exception {
+        try (QuorumHarness quorum = new QuorumHarness(
+                folder, 3, id -> new ScriptedDecisions(), QuorumRpc.GRPC, NodeClock.SYSTEM, QuorumFaultTest.PURGING)) {
+            int leader = quorum.leader().nodeId();
+            int away = quorum.follower().nodeId();
+            long missed = quorum.leader().endIndex();
+            quorum.kill(away);
+            assertThat(syncedBy(() -> purgeBeyond(missed + 1, quorum)))
+                    .as("new log files")
+                    .contains(group(quorum, leader).resolve("current"));
+
+            Path group = group(quorum, away);
+            assertThat(syncedBy(() -> {
+                        quorum.startNode(away);
+                        quorum.converged();
+                    }))
+                    .as("a received snapshot")
+                    .anyMatch(path -> path.startsWith(group.resolve("tmp"))
+                            && path.getFileName().toString().matches("snapshot\\.\\d+_\\d+"))
+                    .anyMatch(path -> path.getParent().equals(group.resolve("tmp")))
+                    .contains(group);
+
+            quorum.servers().stream()
+                    .map(QuorumServer::nodeId)
+                    .filter(id -> id != away)
+                    .forEach(quorum::kill);
+            assertThat(syncedBy(() -> askForVote(quorum, leader, away)))
+                    .as("a vote")
+                    .contains(group.resolve("current"));
+        }
+    }
+
+    private static void purgeBeyond(long index, QuorumHarness quorum) throws IOException {
+        try (HarnessClient client = new HarnessClient(quorum)) {
+            for (int i = 0; i < 60; i++) {
+                client.submit(new QuorumCommand.AllocateProducerIds(1, 1));
+            }
+        }
+        for (QuorumServer server : quorum.servers()) {
+            Awaitility.await("a purged log").atMost(QuorumHarness.PATIENCE).until(() -> {
+                server.takeSnapshot();
+                return server.division().getRaftLog().getStartIndex() > index;
+            });
+        }
+    }
+
+    private static void askForVote(QuorumHarness quorum, int candidate, int voter) {
+        QuorumServer server = quorum.server(voter);
+        RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(RatisProperties.peerId(candidate).toByteString())
+                        .setReplyId(RatisProperties.peerId(voter).toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                server.division().getGroup().getGroupId())))
+                .setCandidateTerm(server.status().term() + 1)
+                .build();
+        ManagedChannel channel = NettyChannelBuilder.forTarget(
+                        server.division().getPeer().getAddress())
+                .usePlaintext()
+                .build();
+        try {
+            RaftServerProtocolServiceGrpc.newBlockingStub(channel).requestVote(request);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static Path group(QuorumHarness quorum, int id) {
+        return QuorumStorage.root(quorum.directory(id))
+                .resolve(Uuids.quorumGroup(quorum.clusterId()).toString());
+    }
+
+    private List<Path> syncedBy(Step step) throws IOException {
+        Path file = folder.resolve("syncs.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold().withoutStackTrace();
+            recording.start();
+            step.take();
+            recording.dump(file);
+        }
+        return RecordingFile.readAllEvents(file).stream()
+                .map(event -> event.getString("path"))
+                .filter(Objects::nonNull)
+                .map(Path::of)
+                .toList();
+    }
+}

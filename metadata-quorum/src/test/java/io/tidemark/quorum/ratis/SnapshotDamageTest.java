@@ -1,0 +1,195 @@
+package io.tidemark.quorum.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.node.DirectoryException;
+import io.tidemark.node.Uuids;
+import io.tidemark.quorum.files.KeyframeFile;
+import io.tidemark.quorum.files.NodeFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that no controller takes its state from a damaged snapshot, and that it gets the state elsewhere. */
+@Tag("cluster")
+class SnapshotDamageTest {
+    private static final String RETENTION = "900000000";
+    private static final int ONLY = 101;
+
+    @TempDir
+    private Path folder;
+
+    private QuorumHarness quorum;
+
+    private interface Damage {
+        void to(Path snapshot) throws IOException;
+    }
+
+    @AfterEach
+    void nothingFailed() {
+        quorum.close();
+        assertThat(quorum.failures()).isEmpty();
+    }
+
+    @Test
+    void damagedSnapshotIsRebuiltFromTheOwnFiles() throws Exception {
+        start(1);
+        List<Damage> damages = List.of(
+                SnapshotDamageTest::flipABit,
+                snapshot -> Files.write(snapshot, new byte[0]),
+                snapshot -> Files.write(KeyframeFile.digestOf(snapshot), new byte[] {-1, -2}),
+                snapshot -> Files.delete(KeyframeFile.digestOf(snapshot)),
+                Files::delete,
+                snapshot -> empty(snapshot.getParent()));
+        for (Damage damage : damages) {
+            writeAndPurge();
+            long producerIds = quorum.converged().nextProducerId();
+            quorum.kill(ONLY);
+            damage.to(latest(ONLY));
+            quorum.startNode(ONLY);
+            assertThat(quorum.leader().image().nextProducerId()).isEqualTo(producerIds);
+            assertSound(ONLY);
+        }
+    }
+
+    @Test
+    void onlyControllerWithoutAnotherCopyNamesTheFileAndTheRemedy() throws Exception {
+        start(1);
+        writeAndPurge();
+        quorum.kill(ONLY);
+        Path snapshot = damageEveryCopy(ONLY);
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> quorum.startNode(ONLY))
+                    .isInstanceOf(DirectoryException.class)
+                    .hasMessageContainingAll(snapshot.toString(), "is damaged", "Restore", "docs/QUORUM.md");
+        }
+        assertThat(snapshot).exists();
+    }
+
+    @Test
+    void stateComesFromAnotherControllerIfTheOwnFilesLackIt() throws Exception {
+        start(3);
+        writeAndPurge();
+        int damaged = quorum.follower().nodeId();
+        int down = quorum.leader().nodeId();
+        quorum.kill(damaged);
+        quorum.kill(down);
+        damageEveryCopy(damaged);
+        // The repair needs no majority, and restores it.
+        quorum.startNode(damaged);
+        write();
+        assertSound(damaged);
+
+        quorum.startNode(down);
+        quorum.kill(damaged);
+        damageEveryCopy(damaged);
+        writeAndPurge();
+        writeAndPurge();
+        for (QuorumServer other : quorum.servers()) {
+            empty(quorum.directory(other.nodeId()).resolve(NodeFiles.HISTORY));
+        }
+        // No other controller has the state of that time, so the damaged one joins like a new one.
+        quorum.startNode(damaged);
+        assertSound(damaged);
+        assertThat(quorum.leader().members().voters()).hasSize(3);
+    }
+
+    @Test
+    void activeControllerReplacesADamagedSnapshotThatAFollowerNeeds() throws Exception {
+        start(3);
+        int away = quorum.follower().nodeId();
+        quorum.kill(away);
+        writeAndPurge();
+        for (QuorumServer server : quorum.servers()) {
+            flipABit(latest(server.nodeId()));
+        }
+        quorum.startNode(away);
+        assertSound(away);
+    }
+
+    private void start(int controllers) throws IOException {
+        quorum = new QuorumHarness(
+                folder,
+                controllers,
+                id -> new ScriptedDecisions(),
+                QuorumHarness.RPC,
+                NodeClock.SYSTEM,
+                QuorumFaultTest.PURGING);
+        QuorumCommand.NewTopic topic =
+                new QuorumCommand.NewTopic("orders", 1, 1, List.of(), Map.of("retention.ms", RETENTION));
+        try (HarnessClient client = new HarnessClient(quorum)) {
+            client.submit(new QuorumCommand.CreateTopics(List.of(topic), false, "me"));
+        }
+    }
+
+    /** Fills more than one log file. */
+    private void write() throws IOException {
+        Map<String, String> large = Map.of("filler", "x".repeat(2_500));
+        try (HarnessClient client = new HarnessClient(quorum)) {
+            for (int i = 0; i < 4; i++) {
+                QuorumCommand.NewTopic topic = new QuorumCommand.NewTopic(Uuids.random(), 1, 1, List.of(), large);
+                client.submit(new QuorumCommand.CreateTopics(List.of(topic), false, "me"));
+                client.submit(new QuorumCommand.AllocateProducerIds(1, 1));
+            }
+        }
+    }
+
+    private void writeAndPurge() throws IOException {
+        long before = quorum.leader().endIndex();
+        write();
+        quorum.converged();
+        for (QuorumServer server : quorum.servers()) {
+            Awaitility.await("a purged log").atMost(QuorumHarness.PATIENCE).until(() -> {
+                server.takeSnapshot();
+                return server.division().getRaftLog().getStartIndex() > before + 1;
+            });
+        }
+    }
+
+    private void assertSound(int id) {
+        quorum.converged();
+        assertThat(quorum.server(id).image().configs(ConfigResource.topic("orders")))
+                .containsEntry("retention.ms", RETENTION);
+    }
+
+    private Path latest(int id) throws IOException {
+        List<KeyframeFile> snapshots = NodeFiles.scan(quorum.directory(id)).keyframes();
+        return snapshots.get(snapshots.size() - 1).path();
+    }
+
+    /** Returns the latest snapshot. */
+    private Path damageEveryCopy(int id) throws IOException {
+        empty(quorum.directory(id).resolve(NodeFiles.HISTORY));
+        for (KeyframeFile snapshot : NodeFiles.scan(quorum.directory(id)).keyframes()) {
+            flipABit(snapshot.path());
+        }
+        return latest(id);
+    }
+
+    /** Turns the retention into 100000000, which leaves the snapshot readable. */
+    private static void flipABit(Path snapshot) throws IOException {
+        byte[] bytes = Files.readAllBytes(snapshot);
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf(RETENTION)] ^= 8;
+        Files.write(snapshot, bytes);
+    }
+
+    private static void empty(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}
