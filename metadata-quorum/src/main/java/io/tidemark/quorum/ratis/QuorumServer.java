@@ -41,6 +41,7 @@ public final class QuorumServer implements AutoCloseable {
     private final LeaderDuties duties;
     private final BrokerConnections brokers;
     private final Snapshotter snapshotter;
+    private final SilentMembers silentMembers;
 
     private QuorumServer(QuorumSettings settings, DecisionMaker decisions, NodeClock clock, FatalHandler fatal)
             throws IOException {
@@ -91,6 +92,7 @@ public final class QuorumServer implements AutoCloseable {
         duties = new LeaderDuties(machine, division.getInfo(), decisions, commands, clock, settings, first);
         brokers = new BrokerConnections(machine, division.getInfo(), decisions, clock, duties::submit, settings);
         snapshotter = new Snapshotter(machine, server, group.getGroupId(), clock, history, settings);
+        silentMembers = new SilentMembers(division, clock);
         if (joining) {
             join.enter();
             QuorumStorage.takesPart(settings.directory());
@@ -242,6 +244,7 @@ public final class QuorumServer implements AutoCloseable {
     }
 
     private void stop() throws IOException {
+        silentMembers.close();
         server.close();
         machine.close();
     }

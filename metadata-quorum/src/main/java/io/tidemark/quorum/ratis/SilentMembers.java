@@ -1,0 +1,113 @@
+package io.tidemark.quorum.ratis;
+
+import io.tidemark.node.Threads;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Renews the connections to controllers that do not answer (R7.102). Ratis keeps a connection until it fails, and only
+ * a new one resolves the host name again. If a machine vanishes without closing its connections, that takes Linux up to
+ * half an hour.
+ *
+ * <p>The active controller renews the connections to silent followers. A controller that knows no active one renews
+ * all, because it needs them for votes.
+ */
+final class SilentMembers implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SilentMembers.class);
+    private static final long LOOK_MS = 250;
+
+    /** The active controller hears from a live follower several times a second. */
+    private static final long QUIET_MS = 1_000;
+
+    private static final long FIRST_WAIT_MS = 2_000;
+
+    /** The wait doubles up to this time, so that a busy machine can finish a TLS handshake. */
+    private static final long LONGEST_WAIT_MS = 8_000;
+
+    /** The next renewal for one controller, and the time that it is waited for. */
+    private record Renewal(long dueMs, long waitMs) {}
+
+    private final RaftServer.Division division;
+    private final NodeClock clock;
+    private final ScheduledThreadPoolExecutor thread;
+    /** Closing a connection to a silent peer blocks for seconds. */
+    private final ExecutorService closing;
+    /** Used on {@link #thread} only. */
+    private final Map<RaftPeerId, Renewal> renewals = new HashMap<>();
+
+    SilentMembers(RaftServer.Division division, NodeClock clock) {
+        this.division = division;
+        this.clock = clock;
+        String name = "controller-" + division.getId() + "-peers";
+        this.closing = Executors.newCachedThreadPool(Threads.daemon(name + "-closing"));
+        this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemon(name));
+        thread.scheduleWithFixedDelay(this::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void look() {
+        try {
+            long now = clock.mono().ms();
+            Set<RaftPeerId> silent = silent();
+            renewals.keySet().retainAll(silent);
+            for (RaftPeerId peer : silent) {
+                Renewal next = renewals.computeIfAbsent(peer, id -> new Renewal(now + FIRST_WAIT_MS, FIRST_WAIT_MS));
+                if (now >= next.dueMs()) {
+                    renew(peer, next.waitMs() == FIRST_WAIT_MS);
+                    long waitMs = Math.min(2 * next.waitMs(), LONGEST_WAIT_MS);
+                    renewals.put(peer, new Renewal(now + waitMs, waitMs));
+                }
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("the role or the members are changing; the next look sees the result", e);
+        }
+    }
+
+    private Set<RaftPeerId> silent() {
+        Set<RaftPeerId> silent = new HashSet<>();
+        if (division.getInfo().isLeader()) {
+            RoleInfoProto role = division.getInfo().getRoleInfoProto();
+            for (ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
+                if (follower.getLastRpcElapsedTimeMs() > QUIET_MS) {
+                    silent.add(RaftPeerId.valueOf(follower.getId().getId()));
+                }
+            }
+        } else if (division.getInfo().isCandidate() || division.getInfo().getLeaderId() == null) {
+            RaftConfiguration members = division.getRaftConf();
+            Stream.concat(members.getCurrentPeers().stream(), members.getPreviousPeers().stream())
+                    .map(RaftPeer::getId)
+                    .filter(id -> !id.equals(division.getId()))
+                    .forEach(silent::add);
+        }
+        return silent;
+    }
+
+    private void renew(RaftPeerId peer, boolean first) {
+        if (first) {
+            LOG.info("no answer from controller {}: connecting to it again", peer);
+        }
+        closing.execute(() ->
+                division.getRaftServer().getServerRpc().handleException(peer, new TimeoutException("no answer"), true));
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        closing.shutdownNow();
+    }
+}
