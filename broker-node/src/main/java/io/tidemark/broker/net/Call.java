@@ -66,6 +66,12 @@ public interface Call extends Frame {
     boolean connectionOpen();
 
     /**
+     * Runs {@code action} on the event loop when the connection ends, also after the response. It replaces the action of
+     * an earlier call of the connection. Called on the event loop only.
+     */
+    void whenDisconnected(Runnable action);
+
+    /**
      * Sends the response and takes over its file regions. Returns false, and drops the response, if the call has been
      * answered before.
      */

@@ -77,6 +77,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
 
     private volatile boolean closed;
 
+    private Runnable whenDisconnected = () -> {};
+
     Connection(
             LoopHost host,
             NetSettings settings,
@@ -138,6 +140,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         closed = true;
+        whenDisconnected.run();
         if (!delivering) {
             reader.close();
         }
@@ -544,6 +547,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
 
     boolean open() {
         return !closed;
+    }
+
+    void whenDisconnected(Runnable action) {
+        whenDisconnected = action;
     }
 
     static void release(List<Object> parts) {

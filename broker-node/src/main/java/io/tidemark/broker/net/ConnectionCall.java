@@ -257,6 +257,11 @@ final class ConnectionCall implements Call {
     }
 
     @Override
+    public void whenDisconnected(Runnable action) {
+        connection.whenDisconnected(action);
+    }
+
+    @Override
     public String toString() {
         return header.toString();
     }

@@ -73,6 +73,9 @@ public abstract class LocalCall implements Call {
     }
 
     @Override
+    public void whenDisconnected(Runnable action) {}
+
+    @Override
     public Allowance allowance() {
         return allowance;
     }

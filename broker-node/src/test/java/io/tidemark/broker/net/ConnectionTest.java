@@ -215,6 +215,20 @@ class ConnectionTest {
     }
 
     @Test
+    void handlerIsNotifiedWhenTheClientDisconnects() throws Exception {
+        List<Call> disconnected = new CopyOnWriteArrayList<>();
+        try (RawClient client = serve(NetSettings.defaults(1), call -> {
+            call.whenDisconnected(() -> disconnected.add(call));
+            calls.add(call);
+        })) {
+            client.send(produce((short) -1, records(10)));
+            await().until(() -> calls.size() == 1);
+            assertThat(disconnected).isEmpty();
+        }
+        await().until(() -> disconnected.size() == 1);
+    }
+
+    @Test
     void recordsAreReadableWhileTheirFrameIsRetained() throws Exception {
         List<MemoryRecords> kept = new CopyOnWriteArrayList<>();
         try (RawClient client = serve(NetSettings.defaults(1), call -> {

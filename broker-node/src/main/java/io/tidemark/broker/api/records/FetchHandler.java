@@ -180,6 +180,7 @@ public final class FetchHandler implements ApiHandler {
         }
         if (session.isFollower()) {
             session.clock().fetched(now, request.replicaEpoch());
+            call.whenDisconnected(session.clock()::disconnected);
         }
         FetchAnswer answer = new FetchAnswer(resolved.outcome() != FetchSessions.Outcome.CONTINUED);
         reader.update(rows, forgotten(request, byId));
