@@ -95,6 +95,9 @@ public final class TransactionLevel {
     }
 
     private synchronized CompletableFuture<Survey> survey() {
+        if (image.get().level() == 0) {
+            return CompletableFuture.completedFuture(new Survey(Map.of(), notYet("this broker has no metadata")));
+        }
         if (isDue(survey, surveys)) {
             survey = members.voterLevels()
                     .handle((voters, failure) -> new Survey(
@@ -106,9 +109,6 @@ public final class TransactionLevel {
 
     private Optional<Refusal> obstacle(Map<Integer, Integer> voters) {
         ClusterImage cluster = image.get();
-        if (cluster.level() == 0) {
-            return notYet("this broker has no metadata");
-        }
         List<Integer> silent = voters.keySet().stream()
                 .filter(id -> voters.get(id) == 0)
                 .sorted()
