@@ -153,6 +153,8 @@ public final class Broker {
         TransactionContext context = TransactionWiring.context(
                 config, () -> brokerEpoch, publisher::image, partitions, link, groups, server, secured.peers());
         this.transactions = new Transactions(context);
+        health.watchesLoads(groups::loadProblems);
+        health.watchesLoads(transactions::loadProblems);
         this.limits = new ConnectionLimits(
                 config.nodeId(), connections, publisher::image, threads.blocking(), server::limits);
         this.heartbeats = new Heartbeats(

@@ -41,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -76,6 +77,7 @@ final class BrokerHealth {
     private volatile boolean stopping;
     private volatile Supplier<String> state = () -> "recovering";
     private volatile Supplier<Map<String, Integer>> connections = Map::of;
+    private final List<Supplier<List<String>>> loadProblems = new CopyOnWriteArrayList<>();
 
     private BrokerHealth(BrokerConfig config, HealthServer server, boolean owned) {
         this.config = config;
@@ -121,6 +123,17 @@ final class BrokerHealth {
         if (server != null) {
             server.add(listeners);
             server.warnings(listeners::warnings);
+        }
+    }
+
+    /**
+     * Reports the coordinators that fail to load, one line each. The broker stays ready, as with a partition that is
+     * out of service: it serves all others.
+     */
+    void watchesLoads(Supplier<List<String>> problems) {
+        loadProblems.add(problems);
+        if (server != null) {
+            server.problems(problems);
         }
     }
 
@@ -189,6 +202,10 @@ final class BrokerHealth {
         facts.put("metadataBehindMs", behindMs);
         facts.put("silentMs", session.silentMs(now.ms()));
         facts.put("leaseRuns", lease.runs(now));
+        int failed = loadProblems.stream().mapToInt(lines -> lines.get().size()).sum();
+        if (failed > 0) {
+            facts.put("failedCoordinators", failed);
+        }
         String state = state(image, brokerEpoch, behindMs);
         return Readiness.of(state.equals("ready"), state, facts);
     }

@@ -10,6 +10,7 @@ import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -17,11 +18,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Loads a coordinator from its partition (T2.23): reads on the partition loop, and decodes on a reader thread. Damaged
- * records are read again until they are repaired. The load ends without a result when its leader epoch does.
+ * records are read again until they are repaired; after any other failure the load starts again. It ends without a
+ * result when its leader epoch does.
  */
 final class StateLoader implements ReadSink {
     private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
     private static final long REPAIR_WAIT_MS = 200;
+    private static final long LONGEST_RETRY_MS = 30_000;
 
     private final TransactionContext context;
     private final PartitionLoop loop;
@@ -30,8 +33,12 @@ final class StateLoader implements ReadSink {
     private final long newestConnection;
     private final long startedMs;
     private final Consumer<Coordinator> then;
-    private final StateReplay replay = new StateReplay();
-    private String problem;
+    private StateReplay replay = new StateReplay();
+    private long retryMs = REPAIR_WAIT_MS;
+    /** Null unless the load waits for a repair. */
+    private volatile String damage;
+    /** The reason why the last attempt failed; null if none has failed, or one has succeeded. */
+    private volatile String failure;
 
     /** @param then receives the coordinator on the loop */
     StateLoader(
@@ -45,9 +52,10 @@ final class StateLoader implements ReadSink {
         this.then = then;
     }
 
-    /** The reason why the load makes no progress; null if it does. */
+    /** The reason why the load makes no progress; null if it does. May be called on any thread. */
     String problem() {
-        return problem;
+        String waiting = damage;
+        return waiting == null ? failure : waiting;
     }
 
     void readNext() {
@@ -56,7 +64,7 @@ final class StateLoader implements ReadSink {
 
     @Override
     public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
-        problem = null;
+        damage = null;
         if (slice != null) {
             beside(() -> replay(slice, logStart));
             return;
@@ -78,7 +86,7 @@ final class StateLoader implements ReadSink {
         loop.ports().readers().execute(() -> {
             try {
                 loop.post(work.get());
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 loop.post(() -> unreadable(e));
             }
         });
@@ -104,24 +112,30 @@ final class StateLoader implements ReadSink {
             long tookMs = loop.now().ms() - startedMs;
             loop.log(host.name(), "loaded " + ids + " transactional ids in " + tookMs + " ms");
         }
+        failure = null;
         then.accept(coordinator);
     }
 
     /** G3.7: this broker stays the leader during the repair, so no election would start another load. */
     private void damaged() {
-        problem = "the record at offset " + replay.next() + " is damaged and waits for its repair";
+        damage = "the record at offset " + replay.next() + " is damaged and waits for its repair";
         host.damage().met(replay.next());
         loop.at(loop.now().ms() + REPAIR_WAIT_MS, this::readNext);
     }
 
     /** T2.22. */
-    private void unreadable(RuntimeException cause) {
-        problem = "a record at or before offset " + replay.next() + " cannot be read: " + cause.getMessage();
-        LOG.error(
-                "[{}] the transactions of this partition cannot be served, because {}. Upgrade this broker, or move"
-                        + " the leadership to a broker of a newer version",
-                host.name(),
-                problem);
+    private void unreadable(Throwable cause) {
+        String problem = "a record at or before offset " + replay.next() + " cannot be read: "
+                + Objects.toString(cause.getMessage(), cause.toString())
+                + ". The load is retried; if this lasts, upgrade this broker, or move the leadership of the partition to"
+                + " a broker of a newer version";
+        if (!problem.equals(failure)) {
+            LOG.error("[{}] the transactions of this partition cannot be served: {}", host.name(), problem);
+        }
+        failure = problem;
+        replay = new StateReplay();
+        loop.at(loop.now().ms() + retryMs, this::readNext);
+        retryMs = Math.min(LONGEST_RETRY_MS, 2 * retryMs);
     }
 
     @Override

@@ -10,7 +10,9 @@ import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
 /**
@@ -21,6 +23,8 @@ public final class Transactions {
     private final TransactionContext context;
     private final LocalCoordinators local;
     private final List<LoopLinks> links = new ArrayList<>();
+    /** The coordinators of each loop, for other threads. */
+    private final Map<Integer, List<CoordinatorHost>> running = new ConcurrentSkipListMap<>();
 
     /** Connects the partition loops with the coordinators. Must be called before the first image is published. */
     public Transactions(TransactionContext context) {
@@ -37,6 +41,7 @@ public final class Transactions {
         for (PartitionLoop loop : context.partitions().loops()) {
             loop.post(() -> {
                 local.published(loop, image);
+                running.put(loop.index(), List.copyOf(local.on(loop)));
                 links.get(loop.index()).review(image);
             });
         }
@@ -78,6 +83,18 @@ public final class Transactions {
                     }
                 },
                 () -> refuse.accept(ErrorCode.NOT_COORDINATOR));
+    }
+
+    /** Returns a line for each partition that this broker leads and whose transactions it fails to load. */
+    public List<String> loadProblems() {
+        List<String> lines = new ArrayList<>();
+        running.values().stream().flatMap(List::stream).forEach(host -> {
+            String problem = host.loadProblem();
+            if (problem != null) {
+                lines.add("the transactions of " + host.name() + " are not served: " + problem.replaceAll("\\R", " "));
+            }
+        });
+        return lines;
     }
 
     /** The coordinators of one loop, including those that are still loading. Called on that loop only. */

@@ -14,9 +14,9 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.Threads;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -71,6 +71,7 @@ public final class Groups implements AutoCloseable {
     /** The newest image that the coordinator has not received yet. {@link #metadataThread} takes it. */
     private final AtomicReference<ClusterImage> untold = new AtomicReference<>();
 
+    private final Elections elections = new Elections(() -> this.coordinator);
     private final GroupMetadata metadata = new GroupMetadata();
     private final MetricsRegistry registry = new MetricsRegistry();
     private volatile GroupCoordinator coordinator;
@@ -124,6 +125,11 @@ public final class Groups implements AutoCloseable {
     /** The configurations of single groups. */
     public GroupConfigs configs() {
         return configs;
+    }
+
+    /** Returns a line for each partition that this broker leads and whose groups it fails to load. */
+    public List<String> loadProblems() {
+        return elections.problems();
     }
 
     /** True if no group has been used in this cluster yet. */
@@ -208,8 +214,10 @@ public final class Groups implements AutoCloseable {
         GroupCoordinatorService service = new GroupCoordinatorService.Builder(brokerId, settings.coordinator())
                 .withTime(time)
                 .withTimer(new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator")))
-                .withLoader(new OffsetsLoader(partitions, settings.coordinator().offsetsLoadBufferSize()))
-                .withWriter(new OffsetsWriter(brokerId, partitions, topicDefaults, APPEND_PATIENCE_MS, () -> closed))
+                .withLoader(new OffsetsLoader(
+                        partitions, elections, settings.coordinator().offsetsLoadBufferSize()))
+                .withWriter(new OffsetsWriter(
+                        brokerId, partitions, elections, topicDefaults, APPEND_PATIENCE_MS, () -> closed))
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(metrics))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(registry, metrics))
                 .withGroupConfigManager(configs.manager())
@@ -239,17 +247,13 @@ public final class Groups implements AutoCloseable {
             if (!same || !before.getValue().equals(now.get(partition))) {
                 elected.remove(partition);
                 commitOrders.remove(partition);
-                partitions.resigned(partition);
-                PartitionState state = same ? topic.partition(partition) : null;
-                coordinator.onResignation(
-                        partition, state == null ? OptionalInt.empty() : OptionalInt.of(state.leaderEpoch()));
+                elections.resign(partition);
             }
         }
         now.forEach((partition, epoch) -> {
             if (elected.put(partition, epoch) == null) {
                 commitOrders.put(partition, new OffsetCommitOrder(newestConnection.getAsLong()));
-                partitions.elected(partition, epoch);
-                coordinator.onElection(partition, epoch);
+                elections.elect(partition, epoch);
             }
         });
     }
@@ -283,6 +287,7 @@ public final class Groups implements AutoCloseable {
             closed = true;
             running = coordinator;
         }
+        elections.close();
         metadataThread.shutdownNow();
         if (running != null) {
             running.shutdown();

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -45,12 +46,14 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final long FINISH_EVERY = 16_384;
 
     private final OffsetsPartitions partitions;
+    private final Elections elections;
     private final int readBytes;
     private final ExecutorService threads;
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
 
     /** @param readBytes bytes to read at a time; a larger batch is read, too */
-    OffsetsLoader(OffsetsPartitions partitions, int readBytes) {
+    OffsetsLoader(OffsetsPartitions partitions, Elections elections, int readBytes) {
+        this.elections = elections;
         this.partitions = partitions;
         this.readBytes = readBytes;
         this.threads = Executors.newFixedThreadPool(THREADS, Threads.daemon("group-loader"));
@@ -58,9 +61,9 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
 
     @Override
     public CompletableFuture<LoadSummary> load(TopicPartition tp, CoordinatorPlayback<CoordinatorRecord> coordinator) {
-        Load load = new Load(tp, coordinator, partitions.startLoading(tp.partition()));
-        load.awaitCommitted();
-        return load.done;
+        Elections.Attempt attempt = elections.started(tp.partition());
+        partitions.startLoading(tp.partition(), attempt.epoch);
+        return new Load(tp, coordinator, attempt).done;
     }
 
     private void submit(Load load, Runnable work) {
@@ -68,12 +71,12 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
             threads.execute(() -> {
                 try {
                     work.run();
-                } catch (RuntimeException e) {
-                    load.done.completeExceptionally(e);
+                } catch (RuntimeException | Error e) {
+                    elections.failed(load.attempt, e);
                 }
             });
         } catch (RejectedExecutionException e) {
-            load.done.completeExceptionally(e);
+            elections.failed(load.attempt, e);
         }
     }
 
@@ -89,7 +92,21 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
         private final TopicPartition tp;
         private final CoordinatorPlayback<CoordinatorRecord> coordinator;
         private final int epoch;
-        private final CompletableFuture<LoadSummary> done = new CompletableFuture<>();
+        private final Elections.Attempt attempt;
+        /**
+         * The load begins when the coordinator has subscribed to its result. An earlier result would reach the
+         * coordinator outside the lock of the {@link Elections}, and so possibly after the next election.
+         */
+        private final CompletableFuture<LoadSummary> done = new CompletableFuture<>() {
+            @Override
+            public CompletableFuture<LoadSummary> whenComplete(
+                    BiConsumer<? super LoadSummary, ? super Throwable> action) {
+                CompletableFuture<LoadSummary> subscribed = super.whenComplete(action);
+                awaitCommitted();
+                return subscribed;
+            }
+        };
+
         private final OffsetsOfTopics offsets = new OffsetsOfTopics(partitions::image);
         private final long requestedMs = System.currentTimeMillis();
         private long startedMs;
@@ -98,10 +115,11 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
         private long records;
         private long bytes;
 
-        private Load(TopicPartition tp, CoordinatorPlayback<CoordinatorRecord> coordinator, int epoch) {
+        private Load(TopicPartition tp, CoordinatorPlayback<CoordinatorRecord> coordinator, Elections.Attempt attempt) {
             this.tp = tp;
             this.coordinator = coordinator;
-            this.epoch = epoch;
+            this.attempt = attempt;
+            this.epoch = attempt.epoch;
         }
 
         /**
@@ -126,11 +144,11 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
                         @Override
                         public void retired() {
                             if (!over) {
-                                done.completeExceptionally(lost());
+                                elections.failed(attempt, lost());
                             }
                         }
                     }),
-                    () -> done.completeExceptionally(lost()));
+                    () -> elections.failed(attempt, lost()));
         }
 
         private void replayAll() {
@@ -140,6 +158,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
                 chunk = read();
             }
             if (chunk.damaged || chunk.slice != null) {
+                elections.stalled(attempt, "the record at offset " + next + " is damaged and waits for its repair");
                 // G3.7: this broker stays the leader during the repair, so no election would start another load.
                 CompletableFuture.delayedExecutor(REPAIR_WAIT_MS, TimeUnit.MILLISECONDS)
                         .execute(() -> submit(this, this::replayAll));
@@ -157,7 +176,8 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
             if (!offsets.dropped().isEmpty()) {
                 LOG.info("{}: ignoring the committed offsets of deleted topics: {}", tp, offsets.dropped());
             }
-            done.complete(new LoadSummary(startedMs, nowMs, startedMs - requestedMs, records, bytes));
+            LoadSummary summary = new LoadSummary(startedMs, nowMs, startedMs - requestedMs, records, bytes);
+            elections.succeeded(attempt, () -> done.complete(summary));
         }
 
         /** Tells the coordinator that the replayed records are committed, so that it drops its older snapshots. */
@@ -170,6 +190,9 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
         }
 
         private Chunk read() {
+            if (!elections.counts(attempt)) {
+                throw lost();
+            }
             CompletableFuture<Chunk> chunk = new CompletableFuture<>();
             partitions.onLoop(
                     tp.partition(),

@@ -15,7 +15,7 @@ import org.apache.kafka.common.internals.Topic;
 
 /**
  * Runs work of the group coordinator on the partition loops of {@code __consumer_offsets}, and keeps the leader epochs
- * in which this broker was elected. May be called on any thread.
+ * in which they were loaded. May be called on any thread.
  */
 final class OffsetsPartitions {
     static final String TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
@@ -24,7 +24,6 @@ final class OffsetsPartitions {
 
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
-    private final Map<Integer, Integer> elected = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> loaded = new ConcurrentHashMap<>();
 
     OffsetsPartitions(Supplier<ClusterImage> image, Partitions partitions) {
@@ -36,22 +35,9 @@ final class OffsetsPartitions {
         return image.get();
     }
 
-    /**
-     * Called when this broker becomes the leader of the partition in that epoch, before the coordinator is notified.
-     */
-    void elected(int partition, int leaderEpoch) {
-        elected.put(partition, leaderEpoch);
-    }
-
-    void resigned(int partition) {
-        elected.remove(partition);
-    }
-
-    /** Returns the leader epoch for a load that starts now. Appends use this epoch until the next load. */
-    int startLoading(int partition) {
-        int epoch = elected.getOrDefault(partition, NOT_ELECTED);
-        loaded.put(partition, epoch);
-        return epoch;
+    /** Called when a load starts. Appends use its leader epoch until the next load. */
+    void startLoading(int partition, int leaderEpoch) {
+        loaded.put(partition, leaderEpoch);
     }
 
     /** The leader epoch in which the partition's coordinator was loaded; {@link #NOT_ELECTED} if it was not. */

@@ -41,6 +41,7 @@ final class OffsetsWriter implements PartitionWriter {
 
     private final int brokerId;
     private final OffsetsPartitions partitions;
+    private final Elections elections;
     private final TopicSettings defaults;
     private final long patienceMs;
     private final BooleanSupplier closed;
@@ -55,12 +56,14 @@ final class OffsetsWriter implements PartitionWriter {
     OffsetsWriter(
             int brokerId,
             OffsetsPartitions partitions,
+            Elections elections,
             TopicSettings defaults,
             long patienceMs,
             BooleanSupplier closed) {
         this.closed = closed;
         this.brokerId = brokerId;
         this.partitions = partitions;
+        this.elections = elections;
         this.defaults = defaults;
         this.patienceMs = patienceMs;
     }
@@ -75,6 +78,7 @@ final class OffsetsWriter implements PartitionWriter {
 
     @Override
     public void deregisterListener(TopicPartition tp, Listener listener) {
+        elections.unloaded(tp.partition());
         Marks marks = listeners.remove(listener);
         if (marks != null) {
             marks.silent = true;

@@ -52,11 +52,6 @@ public final class CoordinatorWatch {
     /** Returns the warnings about the coordinators of a loop. Called on that loop only. */
     public List<String> warnings(PartitionLoop loop) {
         List<String> lines = new ArrayList<>();
-        for (CoordinatorHost host : transactions.on(loop)) {
-            if (host.loadProblem() != null) {
-                lines.add(host.name() + ": its transactions are not served: " + host.loadProblem());
-            }
-        }
         active(loop, transaction -> transaction.state().ending()).stream()
                 .filter(ending -> ending.endingForMs() > SLOW_END_MS)
                 .forEach(ending -> lines.add(ending.words()));

@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.model.PartitionId;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -120,9 +122,14 @@ public final class BrokerCluster implements AutoCloseable {
 
     /** Makes a replica fail with an error after which it must not continue, while its broker stays alive. */
     void failReplica(int id, String topic, int partition) {
-        PartitionId failing = partition(topic, partition).id();
-        PartitionLoop loop = brokers.get(id).partitions().loopOf(failing);
-        loop.post(() -> loop.host(failing).receive(null));
+        onLoop(id, topic, partition, host -> host.receive(null));
+    }
+
+    /** Posts work to the loop of a broker's replica. */
+    void onLoop(int id, String topic, int partition, Consumer<PartitionHost> work) {
+        PartitionId replica = partition(topic, partition).id();
+        PartitionLoop loop = brokers.get(id).partitions().loopOf(replica);
+        loop.post(() -> work.accept(loop.host(replica)));
     }
 
     /** Returns the health port of a broker. */

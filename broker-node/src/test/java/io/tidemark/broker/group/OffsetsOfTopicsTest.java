@@ -90,8 +90,7 @@ class OffsetsOfTopicsTest {
         OffsetsPartitions partitions = new OffsetsPartitions(() -> image, null);
         assertThat(partitions.appendEpoch(0)).isEqualTo(OffsetsPartitions.NOT_ELECTED);
         int epoch = image.partition(id).leaderEpoch();
-        partitions.elected(0, epoch);
-        partitions.startLoading(0);
+        partitions.startLoading(0, epoch);
         assertThat(partitions.appendEpoch(0)).isEqualTo(epoch);
         apply(new MetadataRecord.PartitionChanged(id, 2, null, null, null, null, null, null, null, null, null));
         assertThat(partitions.appendEpoch(0)).isEqualTo(OffsetsPartitions.NOT_ELECTED);
