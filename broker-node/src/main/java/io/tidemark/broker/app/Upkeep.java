@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.broker.app.UpkeepJob.Work;
 import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.DiskPressure;
 import io.tidemark.broker.health.FollowerLag;
@@ -44,12 +45,6 @@ final class Upkeep {
     /** A clock stays wrong until an operator sets it, so the warning is logged only every ten minutes. */
     private final RateLimiter complaints = RateLimiter.create(1.0 / 600);
 
-    /** Work that can fail because of the disk. A failure ends the broker. */
-    @FunctionalInterface
-    interface Work {
-        void run() throws IOException;
-    }
-
     /** {@code fatal} receives the reason when the broker cannot continue. */
     Upkeep(
             BrokerConfig config,
@@ -78,21 +73,32 @@ final class Upkeep {
      * @param keepRoom limits the connections to the file descriptors that remain
      */
     void start(Work keepKnown, Work compareHistory, LeaderLease lease, LagTrend trend, Work keepRoom) {
-        every(KEEP_ROOM_MS, keepRoom);
-        every(COMPARE_HISTORY_MS, compareHistory);
-        every(
-                config.replication().highWatermarkCheckpointIntervalMs(),
+        every(KEEP_ROOM_MS, "count the free file descriptors", keepRoom);
+        every(COMPARE_HISTORY_MS, "compare the metadata with that of the controllers", compareHistory);
+        long checkpointMs = config.replication().highWatermarkCheckpointIntervalMs();
+        writeEvery(
+                checkpointMs,
+                "store the high watermarks",
                 () -> directory.checkpointHighWatermarks(hosts.highWatermarks()));
-        every(config.replication().highWatermarkCheckpointIntervalMs(), keepKnown);
-        every(CHECKPOINT_LOGS_MS, directory::checkpointRecoveryPoints);
-        every(config.session().heartbeatIntervalMs(), () -> look(lease, compareHistory));
-        every(trend.everyMs(), () -> FollowerLag.of(partitions, trend.everyMs()).ifPresent(trend::look));
+        writeEvery(checkpointMs, "store the position in the metadata log", keepKnown);
+        writeEvery(CHECKPOINT_LOGS_MS, "store the recovery points", directory::checkpointRecoveryPoints);
+        every(
+                config.session().heartbeatIntervalMs(),
+                "check the lease of the leaders",
+                () -> look(lease, compareHistory));
+        every(
+                trend.everyMs(),
+                "measure the lag of the followers",
+                () -> FollowerLag.of(partitions, trend.everyMs()).ifPresent(trend::look));
         long retentionMs = config.log().retentionCheckIntervalMs();
-        every(Math.min(FIRST_RETENTION_MS, retentionMs), retentionMs, this::applyRetention);
+        threads.every(
+                Math.min(FIRST_RETENTION_MS, retentionMs),
+                retentionMs,
+                UpkeepJob.of("start retention", this::applyRetention));
         DiskWatch disk =
                 new DiskWatch(room, config.directory(), new DiskPressure(room, partitions), this::applyRetention);
-        every(0, DiskWatch.LOOK_MS, disk::look);
-        every(config.log().producerIdExpirationCheckIntervalMs(), () -> {
+        threads.every(0, DiskWatch.LOOK_MS, UpkeepJob.of("measure the free disk space", disk::look));
+        every(config.log().producerIdExpirationCheckIntervalMs(), "expire producer ids", () -> {
             long nowMs = soundTime();
             if (nowMs != SegmentLog.NO_CLOCK) {
                 hosts.post(host -> host.upkeep().forgetSilentProducers(nowMs));
@@ -123,17 +129,11 @@ final class Upkeep {
         }
     }
 
-    private void every(long intervalMs, Work work) {
-        every(intervalMs, intervalMs, work);
+    private void every(long intervalMs, String purpose, Work work) {
+        threads.every(intervalMs, intervalMs, UpkeepJob.of(purpose, work));
     }
 
-    private void every(long firstMs, long intervalMs, Work work) {
-        threads.every(firstMs, intervalMs, () -> {
-            try {
-                work.run();
-            } catch (IOException | RuntimeException e) {
-                fatal.accept("cannot write a checkpoint: " + e);
-            }
-        });
+    private void writeEvery(long intervalMs, String purpose, Work work) {
+        threads.every(intervalMs, intervalMs, UpkeepJob.writing(config.directory(), fatal, purpose, work));
     }
 }
