@@ -3,9 +3,6 @@ promise: >
   ACLs can change under load: a connected consumer gains and loses its right each time, no leader or ISR changes, the
   other clients continue, and nothing is lost.
 cluster:
-  # On a small machine, new processes and the tools make followers late. This drill does not judge their speed.
-  settings:
-    broker: {replica.slow.time.min.ms: 0}
   topics:
     - {name: orders, partitions: 2, configs: {min.insync.replicas: 2}}
 workload:

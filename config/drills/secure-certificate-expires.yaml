@@ -3,9 +3,6 @@ promise: >
   A leader whose certificate expires is replaced, nothing acknowledged is lost, and it returns without a restart when
   it gets a new certificate.
 cluster:
-  # On a small machine, new processes and the tools make followers late. This drill does not judge their speed.
-  settings:
-    broker: {replica.slow.time.min.ms: 0}
   topics:
     - {name: orders, partitions: 2, configs: {min.insync.replicas: 2}}
 workload:

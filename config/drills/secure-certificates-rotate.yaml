@@ -3,9 +3,6 @@ promise: >
   While the certificates of all nodes are replaced again and again, a killed leader and a killed active controller are
   replaced and return, and nothing acknowledged is lost.
 cluster:
-  # On a small machine, new processes and the tools make followers late. This drill does not judge their speed.
-  settings:
-    broker: {replica.slow.time.min.ms: 0}
   topics:
     - {name: orders, partitions: 2, configs: {min.insync.replicas: 2}}
 workload:

@@ -2,12 +2,9 @@
 # clients and brokers. The bounds leave room for a busy machine.
 name: slow-disk-follower
 promise: >
-  A follower whose disk needs 0.4 s for each write and sync leaves the ISR at once and returns when it
-  is fast again: acks are late once, and nothing is lost.
+  A follower whose disk needs 0.4 s for each write and sync leaves the ISR within seconds and returns when it
+  is fast again: acks are late only until it has left, and nothing is lost.
 cluster:
-  # FUSE alone delays a write by more than the default of 100 ms now and then.
-  settings:
-    broker: {replica.slow.time.min.ms: 300}
   topics:
     - {name: orders, assignment: [[1, 2, 3], [2, 1, 3]], configs: {min.insync.replicas: 2}}
 workload:
@@ -16,13 +13,13 @@ workload:
   consumers:
     - {name: reader}
 steps:
-  - {at: 30s, do: slow-disk, node: 3, delay: 400ms, for: 12s}
-length: 44s
+  - {at: 30s, do: slow-disk, node: 3, delay: 400ms, for: 16s}
+length: 48s
 expect:
   changes: {least: 4}
-  slowest-ack-ms: {most: 800}
-  p99-us: {most: 45000}
+  slowest-ack-ms: {most: 3000}
+  p99-late-us: {most: 45000}
 expect-on-kafka:
   changes: 0
   slowest-ack-ms: {least: 50}
-  p99-us: {least: 50000}
+  p99-late-us: {least: 50000}

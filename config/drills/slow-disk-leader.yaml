@@ -5,9 +5,6 @@ promise: >
   A leader whose disk needs 0.4 s for each write and sync hands over to a fast replica within seconds,
   and nothing is lost.
 cluster:
-  # FUSE alone delays a write by more than the default of 100 ms now and then.
-  settings:
-    broker: {replica.slow.time.min.ms: 300}
   topics:
     - {name: orders, assignment: [[1, 2, 3], [2, 1, 3]], configs: {min.insync.replicas: 2}}
 workload:

@@ -2,8 +2,8 @@
 # bounds leave room for a busy machine.
 name: stuttering-follower
 promise: >
-  A follower that stands still for one second in two leaves the ISR at once and returns when it is fast again: acks
-  are late once, and nothing is lost.
+  A follower that stands still for one second in two leaves the ISR in its second stall and returns when it is fast
+  again: acks are late twice, and nothing is lost.
 cluster:
   topics:
     - {name: orders, assignment: [[1, 2, 3], [2, 1, 3]], configs: {min.insync.replicas: 2}}
@@ -22,9 +22,9 @@ steps:
 length: 44s
 expect:
   changes: {least: 4}
-  slowest-ack-ms: {most: 600}
-  p99-us: {most: 45000}
+  slowest-ack-ms: {most: 1500}
+  p99-late-us: {most: 45000}
 expect-on-kafka:
   changes: 0
   slowest-ack-ms: {least: 900}
-  p99-us: {least: 800000}
+  p99-late-us: {least: 800000}

@@ -23,6 +23,8 @@ public final class AckDelays {
         percentile(delays, fromMs - BEFORE_MS, fromMs, 99)
                 .ifPresent(micros -> found.put(Measure.P99_BEFORE_US, micros));
         percentile(delays, fromMs + ONSET_MS, toMs, 99).ifPresent(micros -> found.put(Measure.P99_US, micros));
+        percentile(delays, fromMs + (toMs - fromMs) / 2, toMs, 99)
+                .ifPresent(micros -> found.put(Measure.P99_LATE_US, micros));
         return found;
     }
 

@@ -23,6 +23,7 @@ public enum Measure {
     SLOWEST_ACK_MS("slowest-ack-ms", Bound.ANY, "longest wait of a record for its ack (acks=all) during the faults"),
     P99_BEFORE_US("p99-before-us", Bound.ANY, "p99 of that wait in the ten seconds before the first fault"),
     P99_US("p99-us", Bound.ANY, "p99 of that wait during the faults, without their first second"),
+    P99_LATE_US("p99-late-us", Bound.ANY, "p99 of that wait in the second half of the time of the faults"),
     FULL_ISR_MS("full-isr-ms", Bound.ANY, "time from the last repair until all replicas were in sync"),
     COMMITTED("committed", new Bound(1, Long.MAX_VALUE), "transactions that processors committed"),
     ABORTED("aborted", Bound.ANY, "transactions that processors aborted, or left open when they crashed"),
@@ -61,7 +62,14 @@ public enum Measure {
     /** True if each partition has a value of its own. */
     boolean isByPartition() {
         return switch (this) {
-            case DIED, REPLICAS_DIFFER, METADATA_DIFFERS, TAKE_OVERS, SLOWEST_ACK_MS, P99_BEFORE_US, P99_US -> false;
+            case DIED,
+                    REPLICAS_DIFFER,
+                    METADATA_DIFFERS,
+                    TAKE_OVERS,
+                    SLOWEST_ACK_MS,
+                    P99_BEFORE_US,
+                    P99_US,
+                    P99_LATE_US -> false;
             default -> !isOfTransactions();
         };
     }

@@ -67,8 +67,7 @@ class ClientQuotasTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster =
-                new BrokerCluster(root, 1, 2, 30_000, Map.of("quota.window.num", "2", "replica.slow.time.min.ms", "0"));
+        cluster = new BrokerCluster(root, 1, 2, 30_000, Map.of("quota.window.num", "2"));
         port = cluster.image().broker(1).endpoints().get(0).port();
         admin = GroupClients.admin(cluster);
         set("client-id", null, "consumer_byte_rate", 1.0);

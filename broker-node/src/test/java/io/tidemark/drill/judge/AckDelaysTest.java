@@ -18,10 +18,22 @@ class AckDelaysTest {
     void eachMeasureHasItsOwnTime() {
         List<AckLedger.Delay> delays = LongStream.range(0, 40_000)
                 .mapToObj(ms -> new AckLedger.Delay(
-                        ms, 1_000 * (ms < 10_000 || ms >= 30_000 ? 900 : ms < 20_000 ? 2 : ms < 21_050 ? 150 : 3)))
+                        ms,
+                        1_000
+                                * (ms < 10_000 || ms >= 30_000
+                                        ? 900
+                                        : ms < 20_000 ? 2 : ms < 21_050 ? 150 : ms < 25_000 ? 3 : 1)))
                 .toList();
         assertThat(AckDelays.of(delays, List.of(new Fault(Action.PAUSE, 20_000, 30_000, Set.of(3), "", ""))))
-                .isEqualTo(Map.of(Measure.P99_BEFORE_US, 2_000L, Measure.SLOWEST_ACK_MS, 150L, Measure.P99_US, 3_000L));
+                .isEqualTo(Map.of(
+                        Measure.P99_BEFORE_US,
+                        2_000L,
+                        Measure.SLOWEST_ACK_MS,
+                        150L,
+                        Measure.P99_US,
+                        3_000L,
+                        Measure.P99_LATE_US,
+                        1_000L));
         assertThat(AckDelays.of(delays, List.of())).isEmpty();
     }
 }
