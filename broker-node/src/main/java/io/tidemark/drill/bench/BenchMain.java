@@ -9,6 +9,7 @@ import io.tidemark.node.ProcessStart;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.KafkaException;
@@ -56,6 +57,12 @@ public final class BenchMain implements Callable<Integer> {
 
     @Option(names = "--seconds", defaultValue = "30", description = "seconds of latency measurement")
     private int seconds;
+
+    @Option(names = "--calm-seconds", defaultValue = "600", description = "seconds of the works 'calm' and 'tls-calm'")
+    private int calmSeconds;
+
+    @Option(names = "--metadata-log", description = "the script that reads the metadata log; not for Kafka")
+    private Path metadataLog;
 
     @Option(names = "--fault-rounds", defaultValue = "5")
     private int faultRounds;
@@ -132,7 +139,15 @@ public final class BenchMain implements Callable<Integer> {
             case "storage" -> new StorageWork(bootstrap, servers, data, seconds).run(bytes(measuredGb), figures);
             case "sync" ->
                 new SyncWork(bootstrap, servers, data, seconds).run(bytes(warmUpGb / 10), bytes(measuredGb), figures);
-            case "slow" -> new Disturbed(bootstrap, servers, seconds).slowFollower(figures);
+            case "slow" -> new Disturbed(bootstrap, servers, seconds).slowFollower(figures, departures());
+            case "calm" -> calm().run(Login.NONE, figures, Figure.CALM, Figure.CALM_SHRINKS, Figure.CALM_HAND_OVERS);
+            case "tls-calm" ->
+                calm().run(
+                                Login.of("admin", trusted),
+                                figures,
+                                Figure.TLS_CALM,
+                                Figure.TLS_CALM_SHRINKS,
+                                Figure.TLS_CALM_HAND_OVERS);
             case "roll" -> new Disturbed(bootstrap, servers, seconds).roll(figures);
             case "compressed" ->
                 add(
@@ -163,6 +178,15 @@ public final class BenchMain implements Callable<Integer> {
             case "self-check" -> selfCheck();
             default -> throw new DrillException("unknown work");
         }
+    }
+
+    private Optional<Departures> departures() {
+        return Optional.ofNullable(metadataLog).map(tool -> new Departures(tool, data.resolve("controller-101")));
+    }
+
+    private CalmWork calm() {
+        Departures departures = departures().orElseThrow(() -> new DrillException("this work needs --metadata-log"));
+        return new CalmWork(bootstrap, servers, departures, calmSeconds);
     }
 
     /** The warm-up is shorter than that of plain listeners, since each byte takes several times as long. */

@@ -5,7 +5,9 @@ import io.tidemark.drill.Servers;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -65,6 +67,17 @@ final class Throughput {
         return run(topic, "lz4", values, warmUp, measured);
     }
 
+    /** Writes records of 1000 B for this long, without a warm-up, and returns the speed. */
+    double megabytesPerSecond(String topic, int seconds) {
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
+                login.with(settings(bootstrap)), new ByteArraySerializer(), new ByteArraySerializer())) {
+            long start = System.nanoTime();
+            long nanos = TimeUnit.SECONDS.toNanos(seconds);
+            long records = write(producer, topic, noise(1000), sent -> System.nanoTime() - start < nanos);
+            return records * 1000 / 1e6 / ((System.nanoTime() - start) / 1e9);
+        }
+    }
+
     private static byte[][] noise(int recordSize) {
         byte[][] values = new byte[1][recordSize];
         new Random(recordSize).nextBytes(values[0]);
@@ -93,9 +106,16 @@ final class Throughput {
     }
 
     private static long write(KafkaProducer<byte[], byte[]> producer, String topic, byte[][] values, long bytes) {
-        AtomicReference<Exception> failure = new AtomicReference<>();
         long records = bytes / values[0].length;
-        for (long i = 0; i < records && failure.get() == null; i++) {
+        return write(producer, topic, values, sent -> sent < records);
+    }
+
+    /** @param goOn takes the number of records that were sent so far */
+    private static long write(
+            KafkaProducer<byte[], byte[]> producer, String topic, byte[][] values, LongPredicate goOn) {
+        AtomicReference<Exception> failure = new AtomicReference<>();
+        long i = 0;
+        for (; goOn.test(i) && failure.get() == null; i++) {
             producer.send(new ProducerRecord<>(topic, values[(int) (i % values.length)]), (metadata, exception) -> {
                 if (exception != null) {
                     failure.compareAndSet(null, exception);
@@ -106,6 +126,6 @@ final class Throughput {
         if (failure.get() != null) {
             throw new DrillException("a record was not acked: " + failure.get(), failure.get());
         }
-        return records;
+        return i;
     }
 }

@@ -60,7 +60,7 @@ public final class Tool {
     }
 
     /** Parses the output of a command; throws DrillException if it is not JSON. */
-    static JsonNode json(String output) {
+    public static JsonNode json(String output) {
         try {
             return JSON.readTree(output);
         } catch (JsonProcessingException e) {
