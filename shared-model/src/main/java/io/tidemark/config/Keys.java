@@ -135,8 +135,8 @@ public final class Keys {
                         .says("Milliseconds after which a follower that has not caught up leaves the ISR."),
                 number("replica.slow.time.min.ms", 100, 0, MAX_INT)
                         .says(
-                                "Least time in milliseconds for which one replica may delay the others before it leaves the"
-                                        + " ISR early; 0 keeps slow followers and leaders."),
+                                "A replica that alone delays the others for about twelve times as many milliseconds leaves"
+                                        + " the ISR early; 0 keeps slow followers and leaders."),
                 number("broker.warm.up.max.ms", 5_000, 0, 30_000)
                         .says(
                                 "Longest time in milliseconds for which a broker replicates after a clean restart before it"

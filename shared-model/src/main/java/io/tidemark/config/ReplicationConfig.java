@@ -4,7 +4,7 @@ package io.tidemark.config;
  * Settings for the fetches of followers, and for their removal from the ISR.
  *
  * @param lagTimeMaxMs time after which a follower that has not caught up leaves the ISR (B7)
- * @param slowTimeMinMs least time for which one replica may hold back the others before it counts as slow; 0 for never
+ * @param slowTimeMinMs the unit of the limits for slow replicas; 0 if none is ever slow
  * @param warmUpMaxMs longest time for which a broker replicates after a clean restart before it asks to be unfenced
  * @param fetchWaitMaxMs longest time that a follower's fetch waits at the leader; at most half of {@code lagTimeMaxMs}
  * @param fetchMinBytes bytes for which a follower's fetch waits
