@@ -139,9 +139,7 @@ class BadInputFootprintTest {
                 root,
                 QuorumHarness.withCoreAndPatience(root, 3, 30_000),
                 3,
-
-                // The collections of a footprint pause all brokers, whose leaders would hand over.
-                Map.of("auto.create.topics.enable", "false", "replica.slow.time.min.ms", "0"));
+                Map.of("auto.create.topics.enable", "false"));
         GroupClients.createTopic(cluster, SERVED, 1, 3);
         GroupClients.createTopic(cluster, VICTIM, 1, 3);
         brokerPorts = cluster.image().brokers().values().stream()
