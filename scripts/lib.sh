@@ -14,9 +14,11 @@ die() {
 }
 
 # Prints the comment block at the head of the script that was started: its help. In an unpacked tarball it is in bin.
+# Some scripts of scripts/dev have a link in scripts; the help names the path that was used.
 usage() {
   awk -v name="$(basename "$0")" -v folder="$(basename "$(cd "$(dirname "$0")" && pwd)")" '
     NR > 1 && !/^#/ { exit }
+    folder == "scripts" { gsub("scripts/dev/" name, "scripts/" name) }
     NR > 1 { sub(/^# ?/, ""); gsub("scripts/" name, folder "/" name); print }' "$0"
 }
 

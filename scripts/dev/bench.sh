@@ -40,10 +40,10 @@
 #   quotas      Tidemark only: tls with quotas that are never reached, beside tls   (needs tls)
 #   bare        the limit: the same bytes through plain sockets and files (no cluster)
 #
-#   --target TARGET,...  tidemark, kafka, kafka-equal (default: tidemark,kafka). kafka has Kafka's defaults: a broker is
-#                  fenced after 9 s, the heap is set aside at the start (-Xms), G1 collects it. kafka-equal has the
-#                  session of Tidemark's brokers (2.5 s) and the memory options of its nodes, and is shown in columns of
-#                  its own
+#   --target TARGET,...  tidemark, kafka, kafka-equal (default: both, which is tidemark,kafka). kafka has Kafka's defaults:
+#                  a broker is fenced after 9 s, the heap is set aside at the start (-Xms), G1 collects it.
+#                  kafka-equal has the session of Tidemark's brokers (2.5 s) and the memory options of its nodes, and is
+#                  shown in columns of its own
 #   --quick        one round, short warm-up: only checks that the script works; the figures mean little
 #   --rounds N     rounds of all works but the faults and restart (default 3);
 #                  faults of a leader have five
@@ -58,7 +58,7 @@
 #   --self-check   loses records of a Kafka cluster on purpose (acks=1, a cut tail); succeeds if the harness notices
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$0")/../lib.sh"
+source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 
 WORKS=(start throughput latency consume memory kill pause term controller partitions idle restart storage
   slow sync compressed wide roll tx-latency tx-producers tx-load tx-read tx-coordinator
@@ -92,6 +92,7 @@ while [[ $# -gt 0 ]]; do
     --keep) keep=yes; shift ;;
     --self-check) self_check=yes; shift ;;
     --target)
+      [[ ${2:-} != both ]] || set -- "$1" tidemark,kafka "${@:3}"
       [[ ${2:-} =~ ^(tidemark|kafka|kafka-equal)(,(tidemark|kafka|kafka-equal))*$ ]] \
         || die "$1 needs tidemark, kafka or kafka-equal, or several with commas"
       IFS=, read -r -a targets <<<"$2"

@@ -11,7 +11,9 @@
 # stored beside the test (src/test/resources/.../CLASSInputs/METHOD), and the ordinary tests replay it. The exit status
 # is 1 if such an input was found.
 set -euo pipefail
-cd "$(dirname "$0")/../.."
+# shellcheck source-path=SCRIPTDIR source=../lib.sh
+source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+cd "$ROOT"
 root=$PWD
 
 minutes=3
@@ -19,7 +21,7 @@ list=
 wanted=()
 while [[ $# -gt 0 ]]; do
   case $1 in
-    -h | --help) awk 'NR > 1 && !/^#/ { exit } NR > 1 { sub(/^# ?/, ""); print }' "$0"; exit 0 ;;
+    -h | --help) usage; exit 0 ;;
     --list) list=1 ;;
     --minutes) minutes=${2:?--minutes needs a number}; shift ;;
     -*) echo "fuzz.sh: unknown option $1" >&2; exit 2 ;;

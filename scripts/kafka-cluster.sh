@@ -1,0 +1,1 @@
+dev/kafka-cluster.sh

@@ -1,0 +1,1 @@
+dev/tools-check.sh
