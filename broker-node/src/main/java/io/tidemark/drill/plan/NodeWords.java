@@ -61,7 +61,8 @@ public record NodeWords(Kind kind, String argument) {
             return new NodeWords(kind, of.group(2));
         }
         return switch (words) {
-            case "active controller" -> new NodeWords(Kind.ACTING_CONTROLLER, "");
+            // Drill files of the first release have the second name.
+            case "active controller", "acting controller" -> new NodeWords(Kind.ACTING_CONTROLLER, "");
             case "other controllers" -> new NodeWords(Kind.OTHER_CONTROLLERS, "");
             case "all brokers" -> new NodeWords(Kind.ALL_BROKERS, "");
             case "all controllers" -> new NodeWords(Kind.ALL_CONTROLLERS, "");
