@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -44,8 +45,8 @@ final class ImageDiff {
      *
      * @param kind broker, topic, partition, config, acl, user, quota or cluster
      * @param before the value as text, null if there was none; {@code after} likewise. If there is one on both sides,
-     *     they contain only the fields that differ
-     * @param change from {@code before} to {@code after} as text
+     *     those of a partition contain only the fields that differ
+     * @param change the fields that differ, from {@code before} to {@code after}
      */
     record Difference(String kind, String name, String before, String after, String change) {
         String text() {
@@ -62,6 +63,7 @@ final class ImageDiff {
             row.put("name", name);
             row.put("before", before);
             row.put("after", after);
+            row.put("change", before == null || after == null ? null : change);
             return row;
         }
     }
@@ -103,8 +105,9 @@ final class ImageDiff {
         }
     }
 
-    /** Adds the fields that differ; the two maps have the same keys. */
-    private void compare(String kind, String name, Map<String, Object> left, Map<String, Object> right) {
+    /** Returns the fields that differ, if any do; the two maps have the same keys. */
+    private static Optional<Difference> compare(
+            String kind, String name, Map<String, Object> left, Map<String, Object> right) {
         List<String> was = new ArrayList<>();
         List<String> is = new ArrayList<>();
         List<String> change = new ArrayList<>();
@@ -117,10 +120,10 @@ final class ImageDiff {
                 change.add(field + " " + plain(value) + " -> " + plain(other));
             }
         });
-        if (!change.isEmpty()) {
-            differences.add(new Difference(
-                    kind, name, String.join(", ", was), String.join(", ", is), String.join(", ", change)));
-        }
+        return change.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Difference(
+                        kind, name, String.join(", ", was), String.join(", ", is), String.join(", ", change)));
     }
 
     private static Object plain(Object value) {
@@ -134,19 +137,40 @@ final class ImageDiff {
             BrokerState was = before.broker(id);
             BrokerState is = after.broker(id);
             if (was != null && is != null) {
-                compare("broker", id.toString(), StateJson.broker(was), StateJson.broker(is));
+                compare("broker", id.toString(), StateJson.broker(was), StateJson.broker(is))
+                        .map(fields -> new Difference(
+                                fields.kind(), fields.name(), words(was, is), words(is, was), fields.change()))
+                        .ifPresent(differences::add);
             } else {
-                note("broker", id.toString(), words(was), words(is));
+                note("broker", id.toString(), words(was, null), words(is, null));
             }
         });
     }
 
-    private static String words(BrokerState broker) {
-        return broker == null
-                ? null
-                : "epoch=" + broker.epoch() + " " + StateText.state(broker) + " incarnation=" + broker.incarnationId()
+    /** Describes a broker, with the details in which it differs from {@code other}; with all of them if that is null. */
+    private static String words(BrokerState broker, BrokerState other) {
+        if (broker == null) {
+            return null;
+        }
+        List<String> details = new ArrayList<>(details(broker));
+        if (other != null) {
+            details.removeAll(details(other));
+        }
+        details.add(
+                0,
+                "epoch=" + broker.epoch() + " " + StateText.state(broker) + " incarnation=" + broker.incarnationId()
                         + " "
-                        + broker.endpoints().stream().map(RecordFields::of).toList();
+                        + broker.endpoints().stream().map(RecordFields::of).toList());
+        return String.join(" ", details);
+    }
+
+    private static List<String> details(BrokerState broker) {
+        return List.of(
+                "rack=" + broker.rack(),
+                "directories=" + broker.directoryIds(),
+                "boot-evidence=" + broker.bootEvidence(),
+                "levels=" + broker.minLevel() + ".." + broker.maxLevel(),
+                "shutdown-index=" + broker.shutdownIndex());
     }
 
     private void topics() {
@@ -172,7 +196,8 @@ final class ImageDiff {
                 continue;
             }
             if (was != null && is != null) {
-                compare("partition", name + "-" + i, RecordFields.of(was), RecordFields.of(is));
+                compare("partition", name + "-" + i, RecordFields.of(was), RecordFields.of(is))
+                        .ifPresent(differences::add);
             } else {
                 note("partition", name + "-" + i, words(was), words(is));
             }

@@ -275,6 +275,11 @@ class InspectTest {
                 .contains("boot evidence boot -> another boot")
                 .contains("highest level 1 -> 2")
                 .doesNotContain("endpoints");
+        assertThat(tool("diff", "--json", before, changed).out())
+                .containsPattern("\"after\":\"epoch=\\d+ \\w+ incarnation=1-1 \\[PLAINTEXT[^ ]+ rack=cellar ")
+                .contains(" boot-evidence=another boot levels=1..2\"", "\"change\":\"");
+        assertThat(tool("diff", "--json", 0, changed).out())
+                .contains(" rack= directories=[directory-2] boot-evidence=boot levels=1..", " shutdown-index=-1\"");
         assertThat(tool("show", "--at", changed, "--json").out())
                 .contains("\"bootEvidence\":\"another boot\"", "\"maxLevel\":2", "\"shutdownIndex\":-1");
     }
