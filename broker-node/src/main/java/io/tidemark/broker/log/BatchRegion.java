@@ -3,9 +3,18 @@ package io.tidemark.broker.log;
 import io.tidemark.model.EpochHistory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Position of the whole batches that answer a read: from {@code start} to {@code end}, exclusive, in their segment. */
-record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
+/**
+ * Position of the whole batches that answer a read: from {@code start} to {@code end}, exclusive, in their segment.
+ *
+ * @param holes the runs of empty batches in between that are left out, in order
+ */
+record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, List<FileSlice.Hole> holes) {
+    /** Each hole costs a system call when the answer is sent, so a region ends before it gets more. */
+    static final int MOST_HOLES = 256;
+
     /** Bytes that stay in the cache of the processor between the read and the checksum. */
     private static final int VERIFIED_AT_ONCE = 64 << 10;
 
@@ -13,20 +22,25 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
      * A read in a segment that has {@code size} bytes and ends at offset {@code segmentEnd}: batches from the one that
      * contains {@code offset} on, which end at or below {@code bound} and have at most {@code maxBytes} together; with
      * {@code atLeastOne}, the first batch may be larger. With {@code skipEmpty}, a read that begins with empty batches
-     * gets a region without bytes, which ends behind them; the last batch below the bound is not skipped.
+     * gets a region without bytes, which ends behind them; the last batch below the bound is not skipped. Any other
+     * read gets an empty batch only alone between two with records (G1.23).
      */
     record Query(
             int size, long segmentEnd, long offset, long bound, int maxBytes, boolean atLeastOne, boolean skipEmpty) {}
 
+    BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
+        this(start, end, firstBatchBase, nextOffset, List.of());
+    }
+
     /**
      * Finds the region by reading headers, starting at {@code from}, a batch boundary at or before the first batch. The
-     * {@code index} shortens the scan. Returns null if no batch may be returned. Throws
+     * {@code index} shortens the scan, so the query must not skip empty batches. Returns null if no batch may be returned. Throws
      * DamagedLogException if it meets damage that was not known before.
      */
     static BatchRegion find(Path segment, Disk.File file, int from, MemoryIndex index, Query query) throws IOException {
         int entryAt = index.floorOffset(query.offset());
         boolean toTheEnd = query.segmentEnd() <= query.bound() && query.size() - from <= query.maxBytes();
-        if (toTheEnd && !query.skipEmpty() && entryAt >= 0 && index.get(entryAt).offset() == query.offset()) {
+        if (toTheEnd && entryAt >= 0 && index.get(entryAt).offset() == query.offset()) {
             // The usual read of a follower that keeps up: the index has the whole answer.
             return new BatchRegion(from, query.size(), query.offset(), query.segmentEnd());
         }
@@ -38,9 +52,6 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
         }
         if (first == null) {
             throw new DamagedLogException(segment, "no batch holds offset " + query.offset() + ", " + scanner.damage());
-        }
-        if (query.skipEmpty() && isSkipped(first, query)) {
-            return behindEmpty(segment, first, scanner, query);
         }
         if (first.nextOffset() > query.bound() || (first.sizeInBytes() > query.maxBytes() && !query.atLeastOne())) {
             return null;
@@ -89,17 +100,35 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
         if (!follows(header, next, epochs)) {
             throw new DamagedLogException(segment, "no whole batch begins at offset " + next);
         }
-        long base = next;
+        return collect(header, scanner, query, epochs);
+    }
+
+    /** Takes batches from {@code first} on, which the scanner has just returned. */
+    private static BatchRegion collect(BatchHeader first, BatchScanner scanner, Query query, EpochHistory epochs)
+            throws IOException {
+        BatchHeader header = first;
+        long next = first.baseOffset();
+        long endOffset = next;
+        List<FileSlice.Hole> holes = new ArrayList<>();
         int start = scanner.batchPosition();
         int end = start;
         while (follows(header, next, epochs)
                 && header.nextOffset() <= query.bound()
                 && (scanner.position() - start <= query.maxBytes() || end == start && query.atLeastOne())) {
-            end = scanner.position();
+            if (end == start || !query.skipEmpty() || !isEmpty(header)) {
+                if (scanner.batchPosition() - end > BatchHeader.SIZE) {
+                    if (holes.size() == MOST_HOLES) {
+                        break;
+                    }
+                    holes.add(new FileSlice.Hole(end, scanner.batchPosition()));
+                }
+                end = scanner.position();
+                endOffset = header.nextOffset();
+            }
             next = header.nextOffset();
             header = scanner.next();
         }
-        return end == start ? null : new BatchRegion(start, end, base, next);
+        return end == start ? null : new BatchRegion(start, end, first.baseOffset(), endOffset, holes);
     }
 
     private static boolean follows(BatchHeader header, long offset, EpochHistory epochs) {
@@ -107,24 +136,10 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset) {
     }
 
     private static boolean isSkipped(BatchHeader header, Query query) {
-        return header != null
-                && header.count() == 0
-                && header.sizeInBytes() == BatchHeader.SIZE
-                && header.nextOffset() < query.bound();
+        return isEmpty(header) && header.nextOffset() < query.bound();
     }
 
-    /** No client verifies a skipped batch, so each must end where the next batch or the segment begins. */
-    private static BatchRegion behindEmpty(Path segment, BatchHeader first, BatchScanner scanner, Query query)
-            throws IOException {
-        BatchHeader header = first;
-        long next;
-        do {
-            next = header.nextOffset();
-            header = scanner.next();
-            if (next != (header == null ? query.segmentEnd() : header.baseOffset())) {
-                throw new DamagedLogException(segment, "no batch begins at offset " + next);
-            }
-        } while (isSkipped(header, query));
-        return new BatchRegion(0, 0, next, next);
+    private static boolean isEmpty(BatchHeader header) {
+        return header.count() == 0 && header.sizeInBytes() == BatchHeader.SIZE;
     }
 }

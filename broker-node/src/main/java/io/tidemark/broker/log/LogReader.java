@@ -60,18 +60,21 @@ final class LogReader {
         }
         BatchRegion.Query query = new BatchRegion.Query(
                 segment.size, segments.endOf(segment, logEnd), offset, readable, maxBytes, atLeastOneBatch, skipEmpty);
+        boolean settled = skipEmpty || readable < bound || segment != segments.active() && query.segmentEnd() <= bound;
         IndexEntry entry = entryFor(segment, offset);
         int near = entry == null ? -1 : entry.position();
-        if (near >= 0 && segments.bytesBehind(segment, near) <= hotBytes) {
+        // Empty batches are found only by reading every header, which is no work for the partition loop.
+        if (!skipEmpty && near >= 0 && segments.bytesBehind(segment, near) <= hotBytes) {
             near = Math.max(near, behindDamage);
-            return slice(segment, BatchRegion.find(segment.path(), segment.file(), near, segment.index, query));
+            return slice(
+                    segment, BatchRegion.find(segment.path(), segment.file(), near, segment.index, query), settled);
         }
         Optional<ColdReads.Finding> finding = coldReads.take(segment, generation, query);
         if (finding.isPresent()) {
             if (finding.get().failure() != null) {
                 throw finding.get().failure();
             }
-            return slice(segment, finding.get().region());
+            return slice(segment, finding.get().region(), settled);
         }
         return new ReadResult.Cold(coldReads.lookUp(
                 segment, generation, query, entry, new IndexEntry(soundFrom, behindDamage, -1), epochs.history()));
@@ -104,14 +107,14 @@ final class LogReader {
         return entry < 0 ? null : segment.index.get(entry);
     }
 
-    private static ReadResult slice(Segment segment, BatchRegion region) throws IOException {
+    private static ReadResult slice(Segment segment, BatchRegion region, boolean settled) throws IOException {
         if (region == null) {
             return ReadResult.Empty.INSTANCE;
         }
         if (region.start() == region.end()) {
             return new ReadResult.Skipped(region.nextOffset());
         }
-        FileSlice slice = FileSlice.of(segment, region.start(), region.end() - region.start());
-        return new ReadResult.Slice(slice, region.firstBatchBase(), region.nextOffset());
+        FileSlice slice = FileSlice.of(segment, region);
+        return new ReadResult.Slice(slice, region.firstBatchBase(), region.nextOffset(), settled);
     }
 }

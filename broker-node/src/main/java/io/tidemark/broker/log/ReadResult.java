@@ -7,8 +7,11 @@ public sealed interface ReadResult {
     /**
      * Whole batches of one segment. The first one contains the requested offset and starts at {@code firstBatchBase};
      * the last one ends at {@code nextOffset}, exclusive. The receiver releases the slice.
+     *
+     * @param settled true if later appends cannot add to this read, because it is in a sealed segment, before damage or
+     *     in compacted batches
      */
-    record Slice(FileSlice slice, long firstBatchBase, long nextOffset) implements ReadResult {}
+    record Slice(FileSlice slice, long firstBatchBase, long nextOffset, boolean settled) implements ReadResult {}
 
     /** Compaction has removed all records from the requested offset up to {@code nextOffset}: repeat the read there. */
     record Skipped(long nextOffset) implements ReadResult {}

@@ -238,7 +238,7 @@ public final class SegmentLog {
         return read(offset, maxOffset, maxBytes, atLeastOneBatch, false);
     }
 
-    /** @param skipEmpty true to get {@link ReadResult.Skipped} instead of empty batches that others follow (G1.23) */
+    /** @param skipEmpty true to get {@link ReadResult.Skipped} instead of empty batches that others follow, and slices without runs of them (G1.23) */
     public ReadResult read(long offset, long maxOffset, int maxBytes, boolean atLeastOneBatch, boolean skipEmpty)
             throws IOException {
         if (segments.isEmpty()) {

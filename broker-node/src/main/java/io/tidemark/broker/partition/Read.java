@@ -157,6 +157,9 @@ final class Read extends Work {
         boolean more = read.nextOffset() < allowed.limit();
         // G3.5: a repair has no use for the stable offset, and learns in its place how far this log is compacted.
         long stable = forRepair() ? partition.log().cleaned().completeFrom() : allowed.stableOffset();
+        if (read.settled()) {
+            sink.settled();
+        }
         if (aborted.isEmpty()) {
             sink.read(read.slice(), more, highWatermark(allowed), stable, allowed.logStart());
         } else {

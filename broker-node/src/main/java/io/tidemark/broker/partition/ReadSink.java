@@ -5,8 +5,11 @@ import io.tidemark.broker.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 
-/** Receives the result of one read: exactly one call, on the partition loop. */
+/** Receives the result of one read: exactly one call besides {@link #settled}, on the partition loop. */
 public interface ReadSink {
+    /** Called before the records are passed if waiting for later appends would add nothing to them. */
+    default void settled() {}
+
     /**
      * @param slice whole batches, which the receiver must release; null if there is nothing to read now
      * @param more true if there are more readable records behind those returned

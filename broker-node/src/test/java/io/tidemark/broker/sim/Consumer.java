@@ -194,6 +194,7 @@ final class Consumer {
     private void read(ByteBuffer records) {
         PartitionHistory history = sim.checks().history(partition);
         int at = records.position();
+        boolean afterEmpty = false;
         while (records.limit() - at >= BatchHeader.SIZE) {
             BatchHeader header = BatchHeader.read(records, at);
             if (header.sizeInBytes() > records.limit() - at) {
@@ -208,8 +209,14 @@ final class Consumer {
                         Math.min(offset, header.lastOffset()));
                 checksum = originals.get(originals.size() - 1).checksum();
                 judged = header.lastOffset();
-                // An answer leaves out the empty batches at its start (G1.23).
-                offset = at == records.position() ? Math.max(offset, header.baseOffset()) : offset;
+                if (afterEmpty && header.count() == 0) {
+                    throw breach("two empty batches in a row, the second at " + header.baseOffset());
+                }
+                // An answer leaves out empty batches at its start, and runs of them, which have two offsets or more
+                // (G1.23).
+                boolean leftOut = at == records.position() || !afterEmpty && header.baseOffset() >= offset + 2;
+                offset = leftOut ? Math.max(offset, header.baseOffset()) : offset;
+                afterEmpty = header.count() == 0;
             }
             PartitionHistory.Batch exposed = history.exposedAt(judged);
             boolean same = exposed != null && exposed.epoch() == header.leaderEpoch() && exposed.checksum() == checksum;

@@ -31,6 +31,8 @@ final class FetchAnswer {
 
     private final Map<FetchSession.Partition, FetchResponseData.PartitionData> rows = new LinkedHashMap<>();
     private int bytes;
+    /** Null until there are records. */
+    private FetchSession.Partition firstWithRecords;
     /** Rows for a replica that a reassignment adds. Empty unless there is such a replica. */
     private Set<FetchSession.Partition> forAdded = Set.of();
 
@@ -69,6 +71,11 @@ final class FetchAnswer {
         return bytes;
     }
 
+    /** Returns the partition whose first batch may exceed the limits, also when it is read again (R4.24); or null. */
+    FetchSession.Partition firstWithRecords() {
+        return firstWithRecords;
+    }
+
     /** Returns the bytes of records for a replica that a reassignment adds, which are part of {@link #bytes}. */
     int bytesForAdded() {
         int sum = 0;
@@ -85,7 +92,8 @@ final class FetchAnswer {
     }
 
     void put(FetchSession.Partition partition, FetchResponseData.PartitionData row, FileSlice slice, boolean added) {
-        RegionRecords records = RegionRecords.of(new SegmentRegion(slice));
+        RegionRecords records = SegmentRegion.records(slice);
+        firstWithRecords = bytes == 0 ? partition : firstWithRecords;
         bytes += records.sizeInBytes();
         rows.put(partition, row.setRecords(records));
         if (added) {

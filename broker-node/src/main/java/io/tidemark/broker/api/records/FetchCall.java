@@ -3,6 +3,7 @@ package io.tidemark.broker.api.records;
 import static io.tidemark.broker.traffic.Counted.CONSUMER_FETCHES_EXPIRED;
 import static io.tidemark.broker.traffic.Counted.FOLLOWER_FETCHES_EXPIRED;
 
+import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.log.FileSlice;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.loop.Partitions;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /**
  * Handles one fetch until its response is sent: looks at the changed partitions of its session one after the other, and
- * waits for more data until the response is large enough, a partition has an error, or the fetch expires (R4.20, R4.21,
+ * waits for more data until the response is large enough or cannot grow, a partition has an error, or the fetch expires (R4.20, R4.21,
  * R4.24). Used on the connection's loop only.
  */
 final class FetchCall {
@@ -41,6 +42,8 @@ final class FetchCall {
     private final Partitions partitions;
     private final FetchAnswer answer;
     private final Runnable whenDone;
+    /** Null if any record is enough for the client, as it is by default. */
+    private final FetchRoom room;
 
     private List<FetchSession.Partition> looking = List.of();
     private int next;
@@ -85,6 +88,7 @@ final class FetchCall {
         this.partitions = partitions;
         this.answer = answer;
         this.whenDone = whenDone;
+        this.room = request.minBytes() > 1 ? new FetchRoom() : null;
         this.answerNow = request.maxWait() <= 0;
     }
 
@@ -198,13 +202,20 @@ final class FetchCall {
 
     private void looked() {
         firstLook = false;
-        if (answerNow || answer.bytes() >= request.minBytes() || home.now().ms() >= deadlineMs) {
+        if (answerNow || hasEnough() || home.now().ms() >= deadlineMs) {
             answer();
         } else if (lookAgain) {
             look();
         } else {
             arm();
         }
+    }
+
+    private boolean hasEnough() {
+        return answer.bytes() >= request.minBytes()
+                || room != null
+                        && room.exhausted(
+                                answer.bytes(), Math.min(request.minBytes(), request.maxBytes()), session.size());
     }
 
     private void arm() {
@@ -228,6 +239,9 @@ final class FetchCall {
 
     private void look(FetchSession.Partition partition) {
         answer.forget(partition);
+        if (room != null) {
+            room.forget(partition);
+        }
         Errors missing = reader.find(partition, access);
         if (missing != Errors.NONE) {
             refused(partition, FetchAnswer.row(partition, missing, -1, -1));
@@ -235,17 +249,29 @@ final class FetchCall {
         }
         PartitionLoop loop = partitions.loopOf(partition.id());
         int left = Math.max(0, request.maxBytes() - answer.bytes());
-        boolean first = answer.bytes() == 0;
+        boolean first = answer.bytes() == 0 || partition == answer.firstWithRecords();
         boolean record = partition.takeTold() || firstLook;
         boolean watch = partition.takeWatch();
         new PartitionLook(this, partition, loop, left, first, record, watch).start();
     }
 
-    /** Receives the outcome of a look. {@code slice} contains the records, or is null if there are none. */
+    /** Called before {@link #found} if later appends cannot add to the partition's row. */
+    void settled() {
+        if (room != null) {
+            room.settled();
+        }
+    }
+
+    /**
+     * Receives the outcome of a look. {@code slice} contains the records, or is null if there are none.
+     *
+     * @param limit the bytes that the partition was allowed
+     */
     void found(
             FetchSession.Partition partition,
             FetchResponseData.PartitionData row,
             FileSlice slice,
+            int limit,
             boolean more,
             boolean added) {
         if (done) {
@@ -260,6 +286,10 @@ final class FetchCall {
             answer.put(partition, row);
         } else {
             answer.put(partition, row, slice, added);
+        }
+        int left = limit - row.records().sizeInBytes();
+        if (room != null && (more || left < BatchHeader.SIZE)) {
+            room.full(partition, left);
         }
         if (more) {
             session.keepDirty(partition);

@@ -27,7 +27,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     private final FetchCall fetch;
     private final FetchSession.Partition partition;
     private final FetchSession.Want want;
-    private final int left;
+    /** The bytes that this partition may add to the response. */
+    private final int limit;
+
     private final boolean first;
     private final boolean record;
     private final boolean watch;
@@ -35,6 +37,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     private boolean added;
     /** The local replica; null if there is none. Set before there is an outcome. */
     private PartitionHost host;
+    /** See {@link ReadSink#settled}. Set before there is an outcome. */
+    private boolean settled;
 
     /**
      * @param loop the loop of the partition
@@ -55,7 +59,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         this.fetch = fetch;
         this.partition = partition;
         this.want = partition.want();
-        this.left = left;
+        this.limit = Math.min(left, want.maxBytes());
         this.first = first;
         this.record = record;
         this.watch = watch;
@@ -79,7 +83,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
             host.damage().asked(fetch.client(), want.offset());
         }
         long began = fetch.allowance().workBegins();
-        host.reads().read(request(), Math.min(left, want.maxBytes()), first, this);
+        host.reads().read(request(), limit, first, this);
         fetch.allowance().workEnds(began);
     }
 
@@ -112,6 +116,11 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     }
 
     @Override
+    public void settled() {
+        settled = true;
+    }
+
+    @Override
     public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
         readCommitted(slice, more, highWatermark, stableOffset, logStart, List.of());
     }
@@ -138,7 +147,10 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         fetch.home().execute(new Runnable() {
             @Override
             public void run() {
-                fetch.found(partition, row, slice, more, added);
+                if (settled) {
+                    fetch.settled();
+                }
+                fetch.found(partition, row, slice, limit, more, added);
             }
         });
     }

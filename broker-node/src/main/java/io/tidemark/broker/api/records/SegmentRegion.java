@@ -1,11 +1,21 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.log.FileSlice;
+import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.net.RegionSource;
 import java.nio.channels.FileChannel;
+import java.util.List;
 
 /** Adapts a slice of a segment file to the network layer. */
 record SegmentRegion(FileSlice slice) implements RegionSource {
+    /** Takes over the caller's reference to the slice. */
+    static RegionRecords records(FileSlice slice) {
+        List<FileSlice> parts = slice.split();
+        return parts.size() == 1
+                ? RegionRecords.of(new SegmentRegion(parts.get(0)))
+                : new RegionRecords(parts.stream().map(SegmentRegion::new).toList());
+    }
+
     @Override
     public FileChannel channel() {
         return slice.channel().orElseThrow(() -> new IllegalStateException("only real files are sent"));
