@@ -21,7 +21,8 @@
 #   idle        CPU in 20 s with these partitions                         (needs partitions)
 #   restart     of a broker after kill -9, 100 partitions, a quarter of --gb and all of it, until all are in sync
 #   storage     one consumer that reads 1 GB from the device; p99 of 1,000 records a second beside it, and beside compaction
-#   slow        1,000 records a second while a follower stands still for one second in two
+#   slow        1,000 records a second while a follower stands still for one second in two: the stall in which it
+#               leaves the ISR, and the p99 after its second stall beside the usual one
 #   sync        a sync before each ack (flush.messages=1): latency beside bare syncs; speed and CPU beside no syncs
 #   compressed  throughput with lz4
 #   wide        throughput with 600 partitions
@@ -38,6 +39,8 @@
 #   tls-jdk     Tidemark with ssl.engine=jdk, beside Kafka's tls, which always uses that engine   (needs tls)
 #   acls        Tidemark only: tls with an authorizer and 10,000 ACLs, beside tls   (needs tls)
 #   quotas      Tidemark only: tls with quotas that are never reached, beside tls   (needs tls)
+#   calm tls-calm   Tidemark only, once: ten minutes at full speed, plain and secured; how often an ISR shrinks and a
+#               leader changes. Retention keeps the data below 40 GB
 #   bare        the limit: the same bytes through plain sockets and files (no cluster)
 #
 #   --target TARGET,...  tidemark, kafka, kafka-equal (default: both, which is tidemark,kafka). kafka has Kafka's defaults:
@@ -45,7 +48,7 @@
 #                  kafka-equal has the session of Tidemark's brokers (2.5 s) and the memory options of its nodes, and is
 #                  shown in columns of its own
 #   --quick        one round, short warm-up: only checks that the script works; the figures mean little
-#   --rounds N     rounds of all works but the faults and restart (default 3);
+#   --rounds N     rounds of all works but the faults, restart, calm and tls-calm (default 3);
 #                  faults of a leader have five
 #   --memory N     GB left to the clusters; the script occupies the rest (default 12; 0 occupies nothing). On a machine
 #                  in use, file pages fill the memory. A fresh machine pays for the first use of each page, on many
@@ -62,7 +65,7 @@ source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 
 WORKS=(start throughput latency consume memory kill pause term controller partitions idle restart storage
   slow sync compressed wide roll tx-latency tx-producers tx-load tx-read tx-coordinator
-  tls tls-latency tls-logins tls-jdk acls quotas bare)
+  tls tls-latency tls-logins tls-jdk acls quotas calm tls-calm bare)
 # Below the range from which the system takes ports for outgoing connections.
 TIDEMARK_PORT=26092
 KAFKA_PORT=26192
@@ -131,13 +134,13 @@ if [[ $quick == yes ]]; then
   fault_rounds=1
   controller_rounds=1
   [[ $gb != 2 ]] || gb=0.4
-  sizes=(--warm-up-gb 0.2 --measured-gb 0.3 --seconds 10)
+  sizes=(--warm-up-gb 0.2 --measured-gb 0.3 --seconds 10 --calm-seconds 20)
 fi
 sizes+=(--restart-gb "$gb" --fault-rounds "$fault_rounds")
 
 require_java
 require_class_path
-"$ROOT/scripts/kafka.sh" --fetch
+[[ ${targets[*]} != *kafka* && $self_check == no ]] || "$ROOT/scripts/kafka.sh" --fetch
 unset TIDEMARK_HEAP_OPTS TIDEMARK_JVM_OPTS
 export TIDEMARK_CONTROLLER_HEAP_OPTS=-Xmx512m TIDEMARK_BROKER_HEAP_OPTS=-Xmx1g
 export KAFKA_CONTROLLER_HEAP_OPTS='-Xmx512m -Xms512m' KAFKA_BROKER_HEAP_OPTS='-Xmx1g -Xms1g'
@@ -232,8 +235,8 @@ write_inventory() {
   printf '%s\n' "${secured[@]}" | sed -n '/ /s/^1:/set broker /p'
   echo "set all default.replication.factor=3"
   echo "set all min.insync.replicas=2"
-  # At full speed followers stall now and then on a small machine. Both sides must wait for all three replicas.
-  [[ ${1:-} == slow || ${1:-} == roll ]] || echo "set broker replica.slow.time.min.ms=0"
+  # Five minutes at full speed between two rounds of retention would fill the disk.
+  [[ ${1:-} != *calm ]] || echo "set broker log.retention.check.interval.ms=5000"
 }
 write_inventory >"$work/tidemark.conf"
 
@@ -308,6 +311,7 @@ measure() {
   local target=$1 works=$2
   shift 2
   script_of "$target"
+  [[ $target != tidemark ]] || set -- "$@" --metadata-log "$ROOT/scripts/metadata-log.sh"
   "$JAVA" "${CLIENT_OPTIONS[@]}" "-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" \
     "-Dtidemark.log.dir=$work/client" -cp "$CLASS_PATH" io.tidemark.drill.bench.BenchMain \
     --target "$target" --works "$works" --data "$work/$target" --out "$figures" --trusted "$work/keys/trusted.pem" \
@@ -473,6 +477,10 @@ done
 for target in "${targets[@]}"; do
   session 1 "$target" restart
 done
+if [[ " ${targets[*]} " == *" tidemark "* ]]; then
+  session 1 tidemark calm
+  secured_session 1 tidemark tls-calm
+fi
 
 echo
 printf '%s\n' "${facts[@]}"
