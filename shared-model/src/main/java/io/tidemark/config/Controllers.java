@@ -40,6 +40,11 @@ final class Controllers {
             return List.of();
         }
         QuorumVoter self = new QuorumVoter(nodeId, own.host(), own.port());
+        try {
+            reachable(reader, own.host().isEmpty() ? List.of() : List.of(self));
+        } catch (IllegalArgumentException e) {
+            reader.problem("listeners: " + e.getMessage());
+        }
         List<QuorumVoter> all = new ArrayList<>(List.of(self));
         servers.stream()
                 .filter(server -> !server.address().equals(self.address()))
@@ -50,12 +55,17 @@ final class Controllers {
     private static List<QuorumVoter> voters(ConfigReader reader) {
         return reader.text(VOTERS).isEmpty()
                 ? List.of()
-                : reader.value(VOTERS, List.<QuorumVoter>of(), QuorumVoter::parseList);
+                : reader.value(VOTERS, List.<QuorumVoter>of(), text -> reachable(reader, QuorumVoter.parseList(text)));
     }
 
     private static List<QuorumVoter> servers(ConfigReader reader) {
         return reader.text(SERVERS).isEmpty()
                 ? List.of()
-                : reader.value(SERVERS, List.<QuorumVoter>of(), QuorumVoter::unnamed);
+                : reader.value(SERVERS, List.<QuorumVoter>of(), text -> reachable(reader, QuorumVoter.unnamed(text)));
+    }
+
+    /** The other transport accepts every name. */
+    private static List<QuorumVoter> reachable(ConfigReader reader, List<QuorumVoter> controllers) {
+        return reader.peek("quorum.rpc").equals("netty") ? controllers : QuorumVoter.withValidHosts(controllers);
     }
 }

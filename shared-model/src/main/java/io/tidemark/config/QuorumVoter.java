@@ -1,5 +1,7 @@
 package io.tidemark.config;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -66,6 +68,24 @@ public record QuorumVoter(int id, String host, int port) {
             throw new IllegalArgumentException(EXPECTED, e);
         }
         throw new IllegalArgumentException(EXPECTED);
+    }
+
+    /**
+     * Returns these controllers. Throws IllegalArgumentException if one has a host name that gRPC cannot connect to: it
+     * takes only the hosts of a URI, and those have no '_'.
+     */
+    public static List<QuorumVoter> withValidHosts(List<QuorumVoter> controllers) {
+        for (QuorumVoter controller : controllers) {
+            try {
+                new URI(null, null, controller.host(), controller.port(), null, null, null);
+            } catch (URISyntaxException e) {
+                throw new IllegalArgumentException(
+                        "'" + controller.host()
+                                + "' is not a valid host name for a controller: use a name of letters, digits, '-' and '.', or an IP address",
+                        e);
+            }
+        }
+        return controllers;
     }
 
     /** Returns {@code host:port}, with an IPv6 address in brackets. */

@@ -31,7 +31,7 @@ record Beginning(String option, List<QuorumVoter> founders) {
      */
     static Beginning with(String list) {
         String voters = list.replaceAll("(:[0-9]+):[A-Za-z0-9_-]{22}(?=,|$)", "$1");
-        return new Beginning("--initial-controllers", QuorumVoter.parseList(voters));
+        return new Beginning("--initial-controllers", QuorumVoter.withValidHosts(QuorumVoter.parseList(voters)));
     }
 
     /** True if the options can also be given for a broker, which has no part in it. */

@@ -42,6 +42,25 @@ class ControllerConfigTest {
     }
 
     @Test
+    void hostNameThatTheTransportRefusesIsRefusedInTheFile() {
+        String remedy = "use a name of letters, digits, '-' and '.', or an IP address";
+        assertThatThrownBy(() -> read(Map.of("controller.quorum.voters", "101@my_host:1,102@b:1")))
+                .hasMessageContainingAll("controller.quorum.voters", "my_host", remedy);
+        assertThatThrownBy(() -> read(Map.of(
+                        "controller.quorum.voters", "",
+                        "controller.listener.names", "CONTROLLER",
+                        "listeners", "CONTROLLER://my_host:1")))
+                .hasMessageContainingAll("listeners", "my_host", remedy);
+        Map<String, String> broker = Map.of(
+                "process.roles", "broker",
+                "node.id", "1",
+                "log.dirs", "/data",
+                "controller.quorum.bootstrap.servers", "a:1,my_host:1");
+        assertThatThrownBy(() -> BrokerConfig.from(new ConfigReader("test", broker)))
+                .hasMessageContainingAll("controller.quorum.bootstrap.servers", "my_host", remedy);
+    }
+
+    @Test
     void anotherRoleIsRefused() {
         assertThatThrownBy(() -> read(Map.of("process.roles", "broker")))
                 .hasMessageContaining("process.roles must contain 'controller'");
