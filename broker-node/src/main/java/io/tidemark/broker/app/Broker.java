@@ -272,7 +272,7 @@ public final class Broker {
         if (lockedOut.isPresent()) {
             throw new IOException(lockedOut.get());
         }
-        known.keep(true);
+        known.keep();
         publisher.removeStrays(history.unknownTopics());
         // After a crash, the missing replicas matter more than latency.
         boolean warmsUp = storage.previousBrokerEpoch() >= 0 && !storage.logs().isEmpty();
@@ -283,7 +283,7 @@ public final class Broker {
         });
         Upkeep upkeep =
                 new Upkeep(config, threads, storage.directory(), room, partitions, hosts, health.clocks(), fatal);
-        upkeep.start(() -> known.keep(false), history::compareSoon, lease, health.trend(), this::keepRoom);
+        upkeep.start(known::keep, history::compareSoon, lease, health.trend(), this::keepRoom);
         cleaner.start(hosts, upkeep::soundTime);
         if (warmsUp) {
             new WarmUp(config.nodeId(), partitions, publisher::image, () -> stopping)
@@ -362,7 +362,7 @@ public final class Broker {
             // Tasks that are still running need the index, which is closed below.
             threads.stop();
             if (registered && allClosed) {
-                known.keep(true);
+                known.keep();
                 storage.directory().closeCleanly(brokerEpoch);
                 LOG.info("shut down cleanly");
             } else {

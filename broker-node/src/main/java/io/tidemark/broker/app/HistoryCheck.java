@@ -103,7 +103,7 @@ final class HistoryCheck {
             return null;
         }
         known.refused(last);
-        return known.otherEntry(last, there);
+        return known.otherEntry(last.index(), there.state());
     }
 
     /** Compares on another thread, and ends the process if the history is another. */

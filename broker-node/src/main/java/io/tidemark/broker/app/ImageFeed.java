@@ -110,23 +110,18 @@ final class ImageFeed implements MetadataListener {
                 notCompared = false;
             }
             if (problem == null && entries == null) {
-                EntryAt last = link.entryAt(after.index()).toCompletableFuture().get();
-                if (last.state() == EntryAt.State.THERE) {
-                    known.told(new IndexedEntry(after.index(), null, last.bytes()));
-                }
+                known.told(new IndexedEntry(after.index(), null, bytesAt(after.index())));
             } else if (problem == null) {
                 known.told(entries.get(entries.size() - 1));
             }
             if (problem == null && (whole || entries.stream().anyMatch(ImageFeed::givesLogs))) {
-                known.keep(false);
+                known.keep();
             }
         } catch (ExecutionException e) {
             LOG.info(
-                    "cannot read the last metadata entry from the controllers: {}",
+                    "cannot compare the metadata history with the controllers': {}",
                     e.getCause().getMessage());
-            if (notCompared) {
-                return false;
-            }
+            return false;
         } catch (IOException e) {
             problem = "cannot write the last known metadata position: " + e;
         } catch (InterruptedException e) {
@@ -138,6 +133,18 @@ final class ImageFeed implements MetadataListener {
             fatal.accept(problem);
         }
         return problem == null;
+    }
+
+    /** Returns null if the controllers do not send that entry. */
+    private byte[] bytesAt(long index) throws InterruptedException {
+        try {
+            return link.entryAt(index).toCompletableFuture().get().bytes();
+        } catch (ExecutionException e) {
+            LOG.info(
+                    "cannot read the last metadata entry from the controllers: {}",
+                    e.getCause().getMessage());
+            return null;
+        }
     }
 
     private static boolean givesLogs(IndexedEntry indexed) {
@@ -180,6 +187,17 @@ final class ImageFeed implements MetadataListener {
             return judgement.problem();
         } catch (IOException e) {
             return "cannot write the last known metadata position: " + e;
+        }
+    }
+
+    @Override
+    public synchronized void onOtherHistory(long index) {
+        if (!ended) {
+            ended = true;
+            fatal.accept(problem(() -> {
+                known.refused(known.last());
+                return known.otherEntry(index, EntryAt.State.THERE);
+            }));
         }
     }
 

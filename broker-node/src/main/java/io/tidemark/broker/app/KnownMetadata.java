@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -29,8 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>The length of the controllers' log reveals a loss only until as many entries were written as were lost. Therefore
  * the hash of the last received entry is recorded too, and compared with the controllers' entry at that index.
  *
- * <p>The file can lag behind the received metadata, since it is written at intervals. A crash of the machine may lose
- * it, and then no comparison is possible.
+ * <p>The file can lag behind the received metadata, since it is written at intervals. Every write is synced.
  */
 final class KnownMetadata {
     private static final Logger LOG = LoggerFactory.getLogger(KnownMetadata.class);
@@ -57,6 +55,16 @@ final class KnownMetadata {
     private IndexedEntry told;
 
     private boolean refused;
+
+    /** A content of the file. Contents are numbered, since they are written outside the lock of this object. */
+    private record Content(long number, String text) {}
+
+    private Content latest = new Content(0, "");
+
+    /** Guards the file and {@link #stored}. A sync can take seconds, and must not delay new metadata. */
+    private final Object writing = new Object();
+
+    private long stored;
 
     private KnownMetadata(Path directory, Recovery followed, long index, long historyId, String entryHash) {
         this.directory = directory;
@@ -126,7 +134,7 @@ final class KnownMetadata {
         }
         if (!told.equals(followed)) {
             followed = told;
-            write(true);
+            store(changed());
         }
         return null;
     }
@@ -144,7 +152,7 @@ final class KnownMetadata {
         }
         if (historyId == 0) {
             historyId = told;
-            write(true);
+            store(changed());
             return null;
         }
         return String.format(
@@ -188,9 +196,9 @@ final class KnownMetadata {
     }
 
     /** Returns why this broker must not continue after the result {@link SameEntry#NO}. */
-    String otherEntry(LastEntry asked, EntryAt there) {
-        return "this broker has received metadata up to index " + asked.index() + ", but the controllers "
-                + (there.state() == EntryAt.State.BEYOND_END ? "have fewer entries" : "have a different entry there")
+    String otherEntry(long index, EntryAt.State there) {
+        return "this broker has received metadata up to index " + index + ", but the controllers "
+                + (there == EntryAt.State.BEYOND_END ? "have fewer entries" : "have a different entry there")
                 + ": they were started with empty metadata or restored from an older copy, and would delete data that"
                 + " they do not know. Nothing was deleted. Restore the newest data of the controllers; docs/QUORUM.md"
                 + " explains how, and what else can be done with "
@@ -208,48 +216,53 @@ final class KnownMetadata {
         if (index != last.index()) {
             index = last.index();
             entryHash = last.hash();
-            write(true);
+            store(changed());
         }
     }
 
     /**
      * Called when this broker has received an entry and acts on it from now on. The next {@link #keep} writes it to the
-     * file.
+     * file. The entry's bytes are null if only its index is known.
      */
     synchronized void told(IndexedEntry entry) {
         told = entry;
     }
 
-    /**
-     * Writes the last received entry to the file. {@code durable} is for changes that must survive a crash of the
-     * machine.
-     */
-    synchronized void keep(boolean durable) throws IOException {
-        if (!refused && told != null && told.index() > index) {
-            index = told.index();
-            entryHash = hash(told.bytes());
-            write(durable);
+    /** Writes the last received entry to the file; it is durable when this method returns. */
+    void keep() throws IOException {
+        store(withLastEntry());
+    }
+
+    private synchronized Content withLastEntry() {
+        if (refused || told == null || told.index() <= index) {
+            return latest;
         }
+        index = told.index();
+        entryHash = hash(told.bytes());
+        return changed();
     }
 
     private static String hash(byte[] entry) {
-        return Hashing.sha256().hashBytes(entry).toString();
+        return entry == null ? "" : Hashing.sha256().hashBytes(entry).toString();
     }
 
-    private void write(boolean durable) throws IOException {
+    private Content changed() {
         String recoveries =
                 followed.all().stream().map(one -> one.id() + "@" + one.index()).collect(Collectors.joining(","));
         String text = "recovery=" + recoveries + " index=" + index
                 + (historyId == 0 ? "" : String.format(" history=%016x", historyId))
                 + (entryHash.isEmpty() ? "" : " entry=" + entryHash)
                 + "\n";
-        Path file = directory.resolve(FILE);
-        if (durable) {
-            new RealDisk().replace(file, text.getBytes(StandardCharsets.UTF_8));
-            return;
+        latest = new Content(latest.number() + 1, text);
+        return latest;
+    }
+
+    private void store(Content content) throws IOException {
+        synchronized (writing) {
+            if (content.number() > stored) {
+                new RealDisk().replace(directory.resolve(FILE), content.text().getBytes(StandardCharsets.UTF_8));
+                stored = content.number();
+            }
         }
-        Path temporary = directory.resolve(FILE + ".tmp");
-        Files.writeString(temporary, text, StandardCharsets.UTF_8);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 }

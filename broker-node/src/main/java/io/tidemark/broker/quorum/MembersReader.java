@@ -82,7 +82,7 @@ final class MembersReader implements AutoCloseable {
 
     private void ask(long index, CompletableFuture<EntryAt> result, long deadlineNanos) {
         byte[] question = QueryCodec.encode(new QuorumQuery.ReadHistory(index, 1));
-        read().thenCompose(members -> caller.read(leader.current(), question)).whenComplete((reply, failure) -> {
+        read().thenCompose(members -> caller.read(active(members), question)).whenComplete((reply, failure) -> {
             Throwable problem = failure != null ? failure : reply.getException();
             if (problem != null) {
                 result.completeExceptionally(problem);
@@ -90,19 +90,38 @@ final class MembersReader implements AutoCloseable {
             }
             try {
                 byte[] answer = reply.getMessage().getContent().toByteArray();
-                result.complete(EntryAt.of(index, QueryCodec.decodeHistory(answer)));
+                QuorumQuery.HistoryAnswer history = QueryCodec.decodeHistory(answer);
+                if (history.entries().isEmpty() && history.committed() >= index) {
+                    // A controller of an older version counts entries as committed that arrived after it read its
+                    // files.
+                    askAgain(index, result, deadlineNanos);
+                } else {
+                    result.complete(EntryAt.of(index, history));
+                }
             } catch (QueryCodec.QueryFailedException e) {
                 // Too many brokers ask at the same time, as they do after an election, or the controller cannot read
                 // its files.
-                if (System.nanoTime() - deadlineNanos >= 0) {
-                    result.complete(EntryAt.UNKNOWN);
-                } else {
-                    later(() -> ask(index, result, deadlineNanos), result);
-                }
+                askAgain(index, result, deadlineNanos);
             } catch (RuntimeException e) {
                 result.completeExceptionally(e);
             }
         });
+    }
+
+    private void askAgain(long index, CompletableFuture<EntryAt> result, long deadlineNanos) {
+        if (System.nanoTime() - deadlineNanos >= 0) {
+            result.complete(EntryAt.UNKNOWN);
+        } else {
+            later(() -> ask(index, result, deadlineNanos), result);
+        }
+    }
+
+    /** A follower must not be asked: its log may end before the entry. */
+    private QuorumVoter active(MembersAnswer members) {
+        return leader.voters().stream()
+                .filter(voter -> voter.id() == members.leaderId())
+                .findFirst()
+                .orElseGet(leader::current);
     }
 
     private static int level(RaftClientReply reply, Throwable failure) {

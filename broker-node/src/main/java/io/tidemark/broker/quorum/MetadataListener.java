@@ -21,6 +21,12 @@ public interface MetadataListener {
      */
     void onFailure(RuntimeException cause);
 
+    /**
+     * Called when the controllers have committed another entry at the index of the last one that this broker has
+     * received: they were restored from older data. No other call follows, and the node should stop.
+     */
+    void onOtherHistory(long index);
+
     /** @param bytes the entry as it is in the log; must not be modified */
     record IndexedEntry(long index, MetadataEntry entry, byte[] bytes) {}
 

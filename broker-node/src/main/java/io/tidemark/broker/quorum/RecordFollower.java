@@ -14,6 +14,7 @@ import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumQuery.PollAnswer;
 import io.tidemark.node.Threads;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows the metadata log with long polls and applies it to the image. If a controller fails, the next one is polled
  * from the same index, because every controller sends committed entries only. Gaps between the indexes are normal.
+ *
+ * <p>The next controller may have been restored from older data. So it must first repeat the last entry that was
+ * received, in the same answer as the new ones.
  */
 final class RecordFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFollower.class);
@@ -56,6 +60,11 @@ final class RecordFollower implements AutoCloseable {
     /** Position of the polled controller in the list of controllers, modulo the size of the list, which may change. */
     private int current;
 
+    /** The last entry that was applied; null at the start and after a whole image. */
+    private QuorumQuery.IndexedEntry last;
+    /** True until the polled controller has repeated {@link #last}. */
+    private boolean unconfirmed;
+
     private long knownQuorum = QuorumQuery.Poll.ANY_QUORUM;
     private int failures;
 
@@ -76,7 +85,8 @@ final class RecordFollower implements AutoCloseable {
     private void poll() {
         List<QuorumVoter> voters = leader.voters();
         QuorumVoter from = voters.get(Math.floorMod(current, voters.size()));
-        QuorumQuery.Poll poll = new QuorumQuery.Poll(nextIndex, longPolls ? pollMs : 0, MAX_BYTES, knownQuorum);
+        QuorumQuery.Poll poll = new QuorumQuery.Poll(
+                unconfirmed ? last.index() : nextIndex, longPolls ? pollMs : 0, MAX_BYTES, knownQuorum);
         caller.read(from, QueryCodec.encode(poll))
                 .whenComplete((reply, failure) ->
                         run(() -> read(from, reply, failure, answer -> answered(from, answer)), 0));
@@ -138,9 +148,19 @@ final class RecordFollower implements AutoCloseable {
         if (!learn(answer.quorum())) {
             return;
         }
-        boolean news = answer.image() != null || !answer.entries().isEmpty();
+        List<QuorumQuery.IndexedEntry> entries = answer.entries();
+        if (unconfirmed && !entries.isEmpty()) {
+            if (entries.get(0).index() != last.index()
+                    || !Arrays.equals(entries.get(0).bytes(), last.bytes())) {
+                listener.onOtherHistory(last.index());
+                return;
+            }
+            unconfirmed = false;
+            entries = entries.subList(1, entries.size());
+        }
+        boolean news = answer.image() != null || !entries.isEmpty();
         try {
-            take(answer);
+            take(answer, entries);
         } catch (RuntimeException e) {
             LOG.error("cannot apply the metadata log after index {}", image.index(), e);
             listener.onFailure(e);
@@ -156,7 +176,7 @@ final class RecordFollower implements AutoCloseable {
                     from.id(),
                     now.since(lastNews));
             lastNews = now;
-            current++;
+            nextController();
             run(this::poll, RETRY_MS);
             return;
         }
@@ -164,7 +184,7 @@ final class RecordFollower implements AutoCloseable {
             leader.suggest(answer.leaderId());
         } else if (!news) {
             // The controller knows no leader: it may be cut off from the others, or an election may be under way.
-            current++;
+            nextController();
             run(this::poll, RETRY_MS);
             return;
         }
@@ -193,9 +213,17 @@ final class RecordFollower implements AutoCloseable {
         return true;
     }
 
-    private void take(PollAnswer answer) {
+    private void nextController() {
+        current++;
+        unconfirmed = last != null;
+    }
+
+    private void take(PollAnswer answer, List<QuorumQuery.IndexedEntry> fresh) {
         ClusterImage before = image;
         if (answer.image() != null) {
+            // The controller has purged the last entry, so it cannot repeat it.
+            last = null;
+            unconfirmed = false;
             if (answer.image().index() > before.index()) {
                 LOG.info(
                         "received a snapshot of the metadata at index {}; the index before was {}",
@@ -204,14 +232,14 @@ final class RecordFollower implements AutoCloseable {
                 image = answer.image();
                 listener.onImage(before, image, null);
             }
-        } else if (!answer.entries().isEmpty()) {
-            List<MetadataListener.IndexedEntry> entries =
-                    new ArrayList<>(answer.entries().size());
-            for (QuorumQuery.IndexedEntry indexed : answer.entries()) {
+        } else if (!fresh.isEmpty()) {
+            List<MetadataListener.IndexedEntry> entries = new ArrayList<>(fresh.size());
+            for (QuorumQuery.IndexedEntry indexed : fresh) {
                 MetadataEntry entry = RecordCodec.decode(indexed.bytes());
                 image = image.apply(indexed.index(), entry);
                 entries.add(new MetadataListener.IndexedEntry(indexed.index(), entry, indexed.bytes()));
             }
+            last = fresh.get(fresh.size() - 1);
             listener.onImage(before, image, entries);
         }
         nextIndex = Math.max(nextIndex, answer.nextIndex());
@@ -222,7 +250,7 @@ final class RecordFollower implements AutoCloseable {
         if (failures == 1 || failures % 100 == 0) {
             LOG.info("controller {} does not send metadata ({}), trying another one", from.id(), problem.toString());
         }
-        current++;
+        nextController();
         // Try the other controllers without delay, then slow down.
         int rounds = failures / leader.voters().size();
         run(this::poll, rounds == 0 ? 0 : Math.min(MAX_RETRY_MS, RETRY_MS * rounds));

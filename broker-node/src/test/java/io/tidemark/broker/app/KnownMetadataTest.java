@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +41,7 @@ class KnownMetadataTest {
 
     private static void told(KnownMetadata known, long index, int content) throws IOException {
         known.told(entry(index, content));
-        known.keep(true);
+        known.keep();
     }
 
     private static IndexedEntry entry(long index, int content) {
@@ -48,6 +50,25 @@ class KnownMetadataTest {
 
     private static EntryAt at(EntryAt.State state, int content) {
         return new EntryAt(state, state == EntryAt.State.THERE ? new byte[] {(byte) content} : null);
+    }
+
+    /** A rename of an unsynced file can leave an empty one after a loss of power, without the history id. */
+    @Test
+    void everyWriteIsSyncedWithItsDirectory(@TempDir Path scratch) throws IOException {
+        KnownMetadata known = known();
+        Path events = scratch.resolve("syncs.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold().withoutStackTrace();
+            recording.start();
+            known.told(entry(300, 7));
+            known.keep();
+            known.keep();
+            recording.dump(events);
+        }
+        assertThat(RecordingFile.readAllEvents(events))
+                .extracting(event -> event.<String>getValue("path"))
+                .filteredOn(path -> path != null && path.startsWith(directory.toString()))
+                .containsExactly(directory.resolve("metadata.known.tmp").toString(), directory.toString());
     }
 
     /** The length alone looks correct again once restored controllers have written as many entries as were lost. */

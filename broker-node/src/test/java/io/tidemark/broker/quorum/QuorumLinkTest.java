@@ -81,6 +81,11 @@ class QuorumLinkTest {
         }
 
         @Override
+        public void onOtherHistory(long index) {
+            problems.add("another history at " + index);
+        }
+
+        @Override
         public void onFailure(RuntimeException cause) {
             problems.add(cause.toString());
         }
@@ -99,6 +104,29 @@ class QuorumLinkTest {
         quorum.close();
         assertThat(quorum.failures())
                 .allMatch(line -> left.stream().anyMatch(id -> line.startsWith("controller " + id + ":")));
+    }
+
+    /** A later comparison of the last entry would otherwise compare an entry of the restored history with itself. */
+    @Test
+    void noEntryOfRestoredControllersIsTakenForTheNextOne() {
+        quorum = new QuorumHarness(folder.resolve("live"), 1, id -> new ScriptedDecisions());
+        link = new QuorumLink(new LinkSettings("broker-7", quorum.voters(), quorum.clusterId(), quorum.rpc(), 100));
+        Recorder recorder = new Recorder();
+        link.follow(recorder);
+        Runnable restore = quorum.backup(folder.resolve("backup"));
+        long lost = quorum.order(ALLOCATE).index();
+        Awaitility.await("the entry that gets lost").atMost(PATIENCE).until(() -> recorder.image.index() >= lost);
+        assertThat(recorder.problems).as("a restart is no other history").isEmpty();
+        restore.run();
+        ClusterImage followed = recorder.image;
+        Awaitility.await("the difference, or an entry of the other history")
+                .atMost(PATIENCE)
+                .until(() -> {
+                    quorum.order(new QuorumCommand.NoOp());
+                    return !recorder.problems.isEmpty() || recorder.image != followed;
+                });
+        assertThat(recorder.problems).containsExactly("another history at " + followed.index());
+        assertThat(recorder.image).isSameAs(followed);
     }
 
     /** These were removed: that they end is no failure. */

@@ -86,6 +86,8 @@ final class HistoryReads implements AutoCloseable {
         List<Finding> findings = Collections.synchronizedList(new ArrayList<>());
         List<StoredEntry> entries = new ArrayList<>();
         int maxBytes = Math.max(1, Math.min(query.maxBytes(), MAX_ANSWER_BYTES));
+        // Ask before reading: the files then hold every entry up to this index, whatever is committed meanwhile.
+        long committedBefore = committed.getAsLong();
         try (DirectorySource source = new DirectorySource(directory, findings::add)) {
             int[] bytes = {0};
             source.read(query.fromIndex(), Long.MAX_VALUE, entry -> {
@@ -99,7 +101,7 @@ final class HistoryReads implements AutoCloseable {
             });
             return new HistoryAnswer(
                     entries,
-                    committed.getAsLong(),
+                    committedBefore,
                     source.keyframes().stream().map(HistoryReads::ref).toList(),
                     findings.stream()
                             .filter(Finding::isDamage)

@@ -3,6 +3,7 @@ package io.tidemark.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.config.QuorumRpc;
+import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +29,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("cluster")
 class QuorumTest {
     private static final QuorumCommand ALLOCATE = new QuorumCommand.AllocateProducerIds(1, 1);
+
+    /**
+     * Ratis sends no heartbeat during a decision, and encoding 5 MB can take as long as the 150 ms that the harness's
+     * followers wait. With these settings the term changes only if the leader resigns.
+     */
+    private static final UnaryOperator<QuorumSettings> ONLY_A_RESIGNATION_ELECTS = QuorumHarness.patience(9_000);
 
     @TempDir
     private Path folder;
@@ -106,7 +115,7 @@ class QuorumTest {
 
     @Test
     void oversizedDecisionIsRefusedAndTheLeaderStays() throws Exception {
-        start(QuorumHarness.RPC, UnaryOperator.identity());
+        start(QuorumHarness.RPC, ONLY_A_RESIGNATION_ELECTS);
         long term = quorum.leader().status().term();
         Map<String, String> large = new HashMap<>();
         for (int i = 0; i < 5; i++) {
@@ -122,9 +131,31 @@ class QuorumTest {
         }
     }
 
+    /** A broker takes a committed entry that is missing from the answer for a purged one, and compares nothing. */
+    @Test
+    void historyHoldsEveryEntryThatItCallsCommitted() {
+        quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
+        QuorumServer leader = quorum.leader();
+        long asked = leader.endIndex() + 10;
+        LongSupplier growing = () -> {
+            long committed = -1;
+            while (committed < asked) {
+                committed = quorum.order(ALLOCATE).index();
+            }
+            return committed;
+        };
+        try (HistoryReads reads = new HistoryReads("test", quorum.directory(leader.nodeId()), growing)) {
+            CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            reads.read(new QuorumQuery.ReadHistory(asked, 1), answer);
+            assertThat(QueryCodec.decodeHistory(answer.join()).entries())
+                    .extracting(QuorumQuery.StoredEntry::index)
+                    .containsExactly(asked);
+        }
+    }
+
     @Test
     void failedDecisionIsAnsweredAndTheLeaderStays() throws Exception {
-        start(QuorumHarness.RPC, UnaryOperator.identity());
+        start(QuorumHarness.RPC, ONLY_A_RESIGNATION_ELECTS);
         long term = quorum.leader().status().term();
         try (HarnessClient client = new HarnessClient(quorum)) {
             QuorumReply.Answer answer =
