@@ -7,10 +7,12 @@ import io.tidemark.model.codec.QueryCodec.QueryFailedException;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.node.OtherClusterException;
+import io.tidemark.node.Threads;
 import io.tidemark.tls.NodeIdentity;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,6 +33,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.TimeDuration;
@@ -43,6 +46,10 @@ final class ActingController implements Closeable {
     private static final long ANSWER_MS = 2_000;
     private static final long RETRY_MS = 100;
 
+    /** A busy machine may need more than one {@link #ANSWER_MS} for a TLS handshake. */
+    private static final int TIMEOUTS_PER_CONNECTION = 3;
+
+    private final Map<QuorumVoter, Integer> timeouts = new HashMap<>();
     private final Set<QuorumVoter> known;
     private final String clusterId;
     private final RaftClient questions;
@@ -106,6 +113,7 @@ final class ActingController implements Closeable {
                 } catch (IOException | QueryFailedException e) {
                     problems.put(controller, e);
                     learnFrom(e);
+                    renewIfSilent(controller, e);
                     if (e instanceof GroupMismatchException) {
                         others.add(controller);
                     }
@@ -117,9 +125,29 @@ final class ActingController implements Closeable {
         List<String> reasons = new ArrayList<>();
         problems.forEach((controller, problem) -> {
             Optional<String> cure = tool ? TlsFailures.explain(controller, identity, problem) : Optional.empty();
-            reasons.add("controller " + controller.id() + ": " + cure.orElseGet(() -> reason(problem)));
+            reasons.add(
+                    "controller " + controller.id() + ": " + cure.orElseGet(() -> ControllerClient.firstLine(problem)));
         });
-        throw new IOException("there is no active controller (" + String.join("; ", reasons) + ")");
+        boolean certain = problems.values().stream().allMatch(ActingController::provesItIsNotActive);
+        throw new IOException((certain ? "there is no active controller (" : "no active controller answered (")
+                + String.join("; ", reasons) + ")");
+    }
+
+    private static boolean provesItIsNotActive(Exception problem) {
+        return problem instanceof NotLeaderException
+                || ControllerClient.isClosedPort(ControllerClient.firstLine(problem));
+    }
+
+    /** Only a new connection finds a controller whose machine was replaced. Closing the old one blocks for seconds. */
+    private void renewIfSilent(QuorumVoter controller, Exception problem) {
+        if (problem instanceof TimeoutIOException
+                && timeouts.merge(controller, 1, Integer::sum) % TIMEOUTS_PER_CONNECTION == 0) {
+            for (RaftClient client : List.of(questions, changes)) {
+                Threads.daemon("quorum-admin-closing")
+                        .newThread(() -> client.getClientRpc().handleException(peer(controller.id()), problem, true))
+                        .start();
+            }
+        }
     }
 
     private MembersAnswer ask(QuorumVoter controller) throws IOException {
@@ -184,16 +212,6 @@ final class ActingController implements Closeable {
 
     private static RaftPeerId peer(int nodeId) {
         return RatisProperties.peerId(nodeId);
-    }
-
-    /** Returns the root cause of a problem, in one line. */
-    static String reason(Throwable problem) {
-        Throwable root = problem;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        String text = root.getMessage() == null ? root.toString() : root.getMessage();
-        return text.lines().findFirst().orElse(root.toString());
     }
 
     /** Waits between two attempts. */

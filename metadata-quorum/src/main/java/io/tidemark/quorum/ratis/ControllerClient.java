@@ -103,6 +103,11 @@ public final class ControllerClient implements Closeable {
         return reply.getMessage().getContent().toByteArray();
     }
 
+    /** True if that {@link #firstLine} says that no process listens at the controller's address. */
+    public static boolean isClosedPort(String problem) {
+        return problem.contains("Connection refused");
+    }
+
     /** Returns the root cause in one line. */
     public static String firstLine(Throwable problem) {
         Throwable root = problem;

@@ -213,7 +213,7 @@ public final class QuorumAdmin implements Closeable {
             acting.transfer(now.leaderId(), successor.id());
             return "";
         } catch (IOException e) {
-            return ActingController.reason(e);
+            return ControllerClient.firstLine(e);
         }
     }
 
@@ -231,7 +231,7 @@ public final class QuorumAdmin implements Closeable {
             } catch (ReconfigurationInProgressException e) {
                 problem = "another change of the members is in progress";
             } catch (IOException e) {
-                problem = ActingController.reason(e);
+                problem = ControllerClient.firstLine(e);
                 acting.learnFrom(e);
             }
             ActingController.pause();

@@ -34,6 +34,6 @@ public final class TlsFailures {
         return Operator.explain(
                 new HostPort(controller.host(), controller.port()),
                 identity.isPresent(),
-                ActingController.reason(failure));
+                ControllerClient.firstLine(failure));
     }
 }

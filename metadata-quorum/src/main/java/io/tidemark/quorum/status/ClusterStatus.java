@@ -259,7 +259,9 @@ public record ClusterStatus(
         }
         if (leaderId < 0) {
             problems.add(
-                    "there is no active controller, so no partition can get a new leader, and no topic can change");
+                    MissingLeader.doubt(controllers)
+                            .orElse(
+                                    "there is no active controller, so no partition can get a new leader, and no topic can change"));
         }
         if (replicasDiverge()) {
             problems.add("controllers that have applied the same entries hold different metadata");

@@ -82,7 +82,8 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
             return unknown("no controller answers, so it is unknown which partitions the broker has");
         }
         if (status.leaderId() < 0) {
-            reasons.add("there is no active controller, so no new leaders could be elected");
+            reasons.add(MissingLeader.doubt(status.controllers())
+                    .orElse("there is no active controller, so no new leaders could be elected"));
         }
         Set<Integer> there = there(status);
         List<Answer> answers = status.partitions().stream()

@@ -166,6 +166,28 @@ class ClusterStatusTest {
     }
 
     @Test
+    void silenceDoesNotProveThatNoControllerIsActive() {
+        String unknown = "no controller answered as the active one, so it is unknown whether there is one";
+        assertThat(ClusterStatus.of(List.of(late(101), late(102), late(103))).problems())
+                .contains(unknown)
+                .noneMatch(problem -> problem.contains("no active controller"));
+        assertThat(ClusterStatus.of(List.of(late(101), late(102), answer(103, -1)))
+                        .problems())
+                .contains(unknown);
+        assertThat(ClusterStatus.of(List.of(late(101), answer(102, 101), answer(103, 101)))
+                        .problems())
+                .contains("controller 101 did not answer, but the others follow it as the active controller")
+                .noneMatch(problem -> problem.contains("no active controller"));
+        assertThat(ClusterStatus.of(List.of(late(101), answer(102, -1), answer(103, -1)))
+                        .problems())
+                .anyMatch(problem -> problem.startsWith("there is no active controller"));
+    }
+
+    private static StatusProbe.Result late(int id) {
+        return new StatusProbe.Result(new QuorumVoter(id, "localhost", 1), null, "no answer within 8000 ms");
+    }
+
+    @Test
     void warningsOfNodesAreNoProblems() {
         NodeAnswer warned =
                 new NodeAnswer(1, "a", true, true, "", List.of(), List.of(), List.of("the disk is nearly full"));
