@@ -304,6 +304,15 @@ class DamageTest {
     }
 
     @Test
+    void controllersSnapshotWithoutItsDigestIsDamage() throws IOException {
+        Path snapshot = Files.writeString(
+                Files.createDirectories(log.current().resolveSibling("sm")).resolve("snapshot.1_3"), "any");
+        Tool tool = verify();
+        assertThat(tool.status()).isEqualTo(1);
+        assertThat(tool.err()).contains("damage: " + snapshot + ": its digest is missing");
+    }
+
+    @Test
     void logFileWithForeignContentIsReported() throws IOException {
         Files.writeString(second, "this is somebody's letter and no log");
         Tool tool = verify();
