@@ -68,13 +68,14 @@ final class ControllerHealth {
 
     /**
      * Problems, a line each: a lost directory. The active controller also names the controllers that do not keep up with
-     * the metadata log.
+     * the metadata log, and second processes with a live broker's id.
      */
     List<String> problems() {
         long now = System.currentTimeMillis();
         Stream<String> behind =
                 ofOthers((voter, members) -> behind(voter, members.endIndex(), now, server.actsSinceMs())).stream();
-        return Stream.concat(server.hasItsFiles() ? Stream.empty() : Stream.of(lost()), behind)
+        Stream<String> ofOthers = Stream.concat(behind, server.brokerProblems().stream());
+        return Stream.concat(server.hasItsFiles() ? Stream.empty() : Stream.of(lost()), ofOthers)
                 .toList();
     }
 

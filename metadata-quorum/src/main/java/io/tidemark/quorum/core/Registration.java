@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.QuorumReply;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Registers broker processes (R7.1-R7.3, B5).
@@ -38,7 +39,8 @@ final class Registration {
     static Decision decide(ClusterImage image, RegisterBroker command, DecideContext context, EntryBound most) {
         BrokerState old = image.broker(command.brokerId());
         boolean same = old != null && old.incarnationId().equals(command.incarnationId());
-        String rival = old == null || same ? null : livingRival(old, command, context);
+        String rival =
+                old == null || same ? null : livingRival(old, command, context.sessionAlive(), context.stillAnswers());
         if (rival != null) {
             return refused(ErrorCode.DUPLICATE_BROKER_REGISTRATION, rival, command);
         }
@@ -61,14 +63,15 @@ final class Registration {
     }
 
     /** Returns why the registered incarnation must be assumed to be alive, or null if it need not be (B5). */
-    private static String livingRival(BrokerState old, RegisterBroker command, DecideContext context) {
+    static String livingRival(
+            BrokerState old, RegisterBroker command, IntPredicate sessionAlive, IntPredicate stillAnswers) {
         if (sharesDirectory(old, command)) {
-            return context.stillAnswers().test(old.id())
+            return stillAnswers.test(old.id())
                     ? "broker " + old.id() + " runs as epoch " + old.epoch()
                             + " with a directory of the same id and may still be live; is this directory a copy?"
                     : null;
         }
-        return context.sessionAlive().test(old.id())
+        return sessionAlive.test(old.id())
                 ? "broker " + old.id() + " is live as epoch " + old.epoch() + " and shares no directory with this one"
                 : null;
     }

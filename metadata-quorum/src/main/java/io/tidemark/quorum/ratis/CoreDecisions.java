@@ -22,6 +22,7 @@ import io.tidemark.quorum.core.HeartbeatOutcome;
 import io.tidemark.quorum.core.LeadersMoved;
 import io.tidemark.quorum.core.OutOfService;
 import io.tidemark.quorum.core.ProcessWatch;
+import io.tidemark.quorum.core.RivalProcesses;
 import io.tidemark.quorum.core.StatelessChecks;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class CoreDecisions implements DecisionMaker {
     private final FenceRemainder fences = new FenceRemainder();
     private final ElectionRemainder elections = new ElectionRemainder();
     private final LeadersMoved moved = new LeadersMoved();
+    private final RivalProcesses rivals = new RivalProcesses();
     private OutOfService outOfService = OutOfService.NONE;
 
     /** Without periodic leader elections. */
@@ -64,6 +66,23 @@ public final class CoreDecisions implements DecisionMaker {
     @Override
     public QuorumReply refuse(QuorumCommand command) {
         return StatelessChecks.refuse(command, settings);
+    }
+
+    @Override
+    public QuorumReply refuseAgain(QuorumCommand command, MonoTime now) {
+        if (!(command instanceof QuorumCommand.RegisterBroker register)) {
+            return null;
+        }
+        synchronized (liveness) {
+            return rivals.refuseAgain(register, broker -> sessionAlive(broker, now), id -> stillAnswers(id, now), now);
+        }
+    }
+
+    @Override
+    public List<String> problems(MonoTime now) {
+        synchronized (liveness) {
+            return rivals.problems(now);
+        }
     }
 
     @Override
@@ -92,6 +111,9 @@ public final class CoreDecisions implements DecisionMaker {
         Decision decision = Controller.decide(pending, command, context);
         synchronized (liveness) {
             elections.decided(command, decision, pending);
+            if (command instanceof QuorumCommand.RegisterBroker register) {
+                rivals.decided(register, decision, pending.broker(register.brokerId()), monoNow);
+            }
             if (command instanceof QuorumCommand.ReportOutOfService report) {
                 outOfService = replicas.reported(pending, report, monoNow);
             }
@@ -126,7 +148,9 @@ public final class CoreDecisions implements DecisionMaker {
             activate(term, applied, now);
             HeartbeatOutcome outcome = liveness.heartbeat(applied, heartbeat, now);
             if (outcome.error() == ErrorCode.NONE) {
-                processes.heartbeat(new BrokerRef(heartbeat.brokerId(), heartbeat.brokerEpoch()), now);
+                BrokerRef broker = new BrokerRef(heartbeat.brokerId(), heartbeat.brokerEpoch());
+                processes.heartbeat(broker, now);
+                rivals.heartbeat(broker, now);
             }
             return outcome;
         }
@@ -199,6 +223,7 @@ public final class CoreDecisions implements DecisionMaker {
             balance.activate(now);
             fences.activate(applied);
             elections.activate();
+            rivals.activate();
             outOfService = OutOfService.NONE;
         }
     }

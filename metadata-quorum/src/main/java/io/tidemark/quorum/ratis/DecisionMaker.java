@@ -25,6 +25,18 @@ public interface DecisionMaker {
     QuorumReply refuse(QuorumCommand command);
 
     /**
+     * Repeats a refusal that is in the log already, if its reason remains. Returns null if the command must be decided.
+     */
+    default QuorumReply refuseAgain(QuorumCommand command, MonoTime now) {
+        return null;
+    }
+
+    /** Returns what only the active controller knows to be wrong with the brokers, a sentence each. */
+    default List<String> problems(MonoTime now) {
+        return List.of();
+    }
+
+    /**
      * Decides on a command.
      *
      * @param term of the leader that decides

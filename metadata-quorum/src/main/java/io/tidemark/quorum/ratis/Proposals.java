@@ -56,7 +56,7 @@ final class Proposals {
     }
 
     /**
-     * Parses the command into the transaction's context, or refuses it if that needs no state. May be called on any
+     * Parses the command into the transaction's context, or refuses it if that needs no entry. May be called on any
      * thread.
      *
      * @param own true if this controller submitted the command itself, false if it came over the network
@@ -66,6 +66,9 @@ final class Proposals {
         try {
             QuorumCommand command = CommandCodec.decodeCommand(request);
             refusal = own || !(command instanceof QuorumCommand.Duty) ? decisions.refuse(command) : notTheirs(command);
+            if (refusal == null) {
+                refusal = decisions.refuseAgain(command, clock.mono());
+            }
             transaction.setStateMachineContext(command);
         } catch (RuntimeException e) {
             refusal = new QuorumReply.Refused(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()));

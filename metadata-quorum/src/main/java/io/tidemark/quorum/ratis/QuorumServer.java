@@ -33,6 +33,8 @@ public final class QuorumServer implements AutoCloseable {
     private static final long REMOVED_MS = 3_000;
 
     private final QuorumSettings settings;
+    private final DecisionMaker decisions;
+    private final NodeClock clock;
     private final RaftGroup group;
     private final MetadataStateMachine machine;
     private final RaftServer server;
@@ -46,6 +48,8 @@ public final class QuorumServer implements AutoCloseable {
     private QuorumServer(QuorumSettings settings, DecisionMaker decisions, NodeClock clock, FatalHandler fatal)
             throws IOException {
         this.settings = settings;
+        this.decisions = decisions;
+        this.clock = clock;
         QuorumStorage.requireNotRemoved(settings.directory());
         QuorumStorage.requireImage(settings.directory());
         SnapshotRepair.run(settings);
@@ -202,6 +206,11 @@ public final class QuorumServer implements AutoCloseable {
     /** Returns a line for each broker with which the active controller cannot speak TLS (U4.6). */
     public List<String> listenerWarnings() {
         return brokers.warnings();
+    }
+
+    /** Returns a line for each second process with a live broker's id. Empty unless this is the active controller. */
+    public List<String> brokerProblems() {
+        return leads() ? decisions.problems(clock.mono()) : List.of();
     }
 
     MetadataStateMachine machine() {

@@ -7,6 +7,7 @@ import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord.BrokerFenced;
+import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.quorum.core.ControllerSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -232,6 +233,20 @@ class FailureDetectionTest {
                 .as("no shared directory and a living session")
                 .isEqualTo(ErrorCode.DUPLICATE_BROKER_REGISTRATION);
         assertThat(quorum.leader().image().broker(1).epoch()).isEqualTo(old.epoch());
+        try (HarnessClient reader = new HarnessClient(quorum)) {
+            assertThat(reader.entries(quorum.leader().nodeId()))
+                    .as("only the first refusal is in the log")
+                    .filteredOn(entry -> entry.reply() instanceof QuorumReply.Refused)
+                    .hasSize(1);
+        }
+        await(
+                "the copy is named",
+                () -> copy.register("directory-1").error() != ErrorCode.NONE
+                        && !quorum.leader().brokerProblems().isEmpty());
+        assertThat(quorum.leader().brokerProblems())
+                .singleElement()
+                .asString()
+                .contains("a second process (127.0.0.1:" + copy.port() + ") tries to register as broker 1", "a copy");
 
         FakeBroker successor = broker(1, "second").answering();
         old.kill();
@@ -239,6 +254,7 @@ class FailureDetectionTest {
                 "the connection is seen to be lost",
                 () -> successor.register("directory-1").error() == ErrorCode.NONE);
         awaitUnfenced(successor);
+        assertThat(quorum.leader().brokerProblems()).isEmpty();
         assertThat(fences(1))
                 .as("taken over, or fenced as gone; not after its session")
                 .allSatisfy(entry -> assertThat(entry.cause().reason()).isEqualTo(GONE));
