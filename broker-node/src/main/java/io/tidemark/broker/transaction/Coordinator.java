@@ -305,10 +305,10 @@ public final class Coordinator {
         while (decides() && table.nextTimeoutMs() <= nowMs) {
             Row row = table.firstToTimeOut();
             Transaction open = row.transaction();
-            // A new client learns its next epoch when it aborts. An old client is fenced.
+            // T2.17: a new client learns its next epoch when it aborts, an old client with InitProducerId.
             abort(
                     row,
-                    open.aborted(open.newClient() ? open.producer() : Producer.NONE, wallMs),
+                    open.aborted(open.producer(), wallMs),
                     "it was open for longer than its transaction.timeout.ms, " + open.timeoutMs());
         }
         if (decides() && nextExpiryMs <= nowMs) {

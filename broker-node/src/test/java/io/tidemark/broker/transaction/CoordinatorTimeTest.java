@@ -104,6 +104,35 @@ class CoordinatorTimeTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"5, 7", "32765, 0", "32766, 0"})
+    void t2_17_oldClientGetsANewEpochAfterTheTimeout(int from, int given) {
+        Producer expected = given == 0 ? Producer.first(DrivenCoordinator.FIRST_FREE_ID) : epoch(given);
+        DrivenCoordinator late = new DrivenCoordinator(stored(epoch(from)));
+        late.call(add(epoch(from), A));
+        late.pass(TIMEOUT_MS);
+        late.replicate();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            late.elect();
+            assertThat(late.callAndSettle(init(epoch(from))).producer()).isEqualTo(expected);
+        }
+        assertThat(late.call(add(expected, A)).error()).isEqualTo(NONE);
+        assertThat(late.call(end(OLD, epoch(from), COMMIT)).error()).isNotEqualTo(NONE);
+        assertThat(late.state()).isEqualTo(ONGOING);
+    }
+
+    @Test
+    void t2_17_clientThatTimedOutStaysFencedByItsSuccessor() {
+        coordinator.call(add(epoch(5), A));
+        coordinator.pass(TIMEOUT_MS);
+        Producer successor = coordinator.callAndSettle(init(Producer.NONE)).producer();
+        assertThat(coordinator.call(init(epoch(5))).error()).isEqualTo(PRODUCER_FENCED);
+
+        coordinator.call(add(successor, A));
+        coordinator.pass(TIMEOUT_MS);
+        assertThat(coordinator.callAndSettle(init(epoch(5))).error()).isEqualTo(PRODUCER_FENCED);
+    }
+
+    @ParameterizedTest
     @CsvSource({"10000, 50000", "70000, 0", "-10000, 60000"})
     void t2_19_successorGrantsTheRestOfTheTimeout(long wallClockMovesMs, long restMs) {
         coordinator.call(add(epoch(5), A));

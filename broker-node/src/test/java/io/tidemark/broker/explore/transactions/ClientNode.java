@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
  * commits one transaction.
  *
  * <p>Like Kafka's producer, it retries what is retriable, opens a new connection after a timeout, and aborts if a batch
- * fails. An old client then asks for a new epoch (KIP-360).
+ * fails. An old client then asks for a new epoch (KIP-360). Like franz-go, it does so too if the coordinator says that
+ * it is fenced. If it gets the epoch, it takes its transaction for aborted and goes on.
  */
 final class ClientNode extends Node {
     /** The reply to a batch that the client does not send again, as after its {@code delivery.timeout.ms}. */
@@ -41,7 +42,7 @@ final class ClientNode extends Node {
         }
     }
 
-    /** The client has asked for this outcome, and the coordinator may have confirmed it. */
+    /** The client has asked for this outcome or assumes it, and the coordinator may have confirmed it. */
     record Ending(Batch transaction, boolean commit, boolean confirmed) {}
 
     final List<Ending> endings = new ArrayList<>();
@@ -53,6 +54,9 @@ final class ClientNode extends Node {
 
     /** The last error that the client could not retry; NONE if there was none. */
     ErrorCode refusal = ErrorCode.NONE;
+
+    /** True if the coordinator has refused the client a new epoch. */
+    boolean lockedOut;
 
     private final boolean newClient;
     private final List<Integer> plan;
@@ -141,8 +145,7 @@ final class ClientNode extends Node {
             connection += answer.error() == ErrorCode.REQUEST_TIMED_OUT ? 1 : 0;
             retry(request);
         } else if (answer.error() != ErrorCode.NONE) {
-            refusal = answer.error();
-            finished = true;
+            refused(request, answer.error());
         } else if (request instanceof Request.Add) {
             produce();
         } else if (request instanceof Request.End end) {
@@ -154,8 +157,23 @@ final class ClientNode extends Node {
                 begin();
             }
         } else {
+            if (!endings.isEmpty()) {
+                endings.set(endings.size() - 1, new Ending(current, false, true));
+            }
             producer = answer.producer();
             begin();
+        }
+    }
+
+    private void refused(Request request, ErrorCode error) {
+        refusal = error;
+        lockedOut = request instanceof Request.Init;
+        finished = newClient || lockedOut || error != ErrorCode.PRODUCER_FENCED;
+        if (!finished) {
+            if (request instanceof Request.Add) {
+                endings.add(new Ending(current, false, false));
+            }
+            askForEpoch();
         }
     }
 

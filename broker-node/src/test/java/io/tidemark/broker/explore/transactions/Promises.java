@@ -98,6 +98,10 @@ final class Promises {
                 "true errors: %s gets %s",
                 client.address,
                 client.refusal);
+        require(
+                !client.lockedOut || world.clients().size() > 1,
+                "goes on: %s gets no new epoch, although nobody else uses its id",
+                client.address);
     }
 
     /** T4.1: a committed transaction is one that its client has finished, and all its partitions have its records. */

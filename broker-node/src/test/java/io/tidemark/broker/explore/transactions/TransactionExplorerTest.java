@@ -20,6 +20,7 @@ class TransactionExplorerTest {
     @ValueSource(
             strings = {
                 "client=old faults=CEULTWR most=1",
+                "client=old epoch=32766 faults=T",
                 "client=new faults=ULTWR most=1",
                 "client=new second=0 faults=CE most=1",
                 "client=new epoch=32766 faults=TR most=1"
