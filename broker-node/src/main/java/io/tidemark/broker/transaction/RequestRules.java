@@ -98,7 +98,11 @@ final class RequestRules {
     private static Decision end(Transaction known, Request.End request, long freeId, long wallMs) {
         TransactionState state = known.state();
         boolean sameOutcome = state.decided() && state.commits() == request.commit();
-        if (state.ending() && (request.newClient() || sameOutcome)) {
+        if (state.ending() && request.newClient() && request.commit()) {
+            // The commit has overtaken the batches of its transaction. Java's producer sends them only after the
+            // answer, so waiting would end in INVALID_TXN_STATE, which is fatal (T1.3).
+            return new Decision.Unchanged(ErrorCode.CONCURRENT_TRANSACTIONS);
+        } else if (state.ending() && (request.newClient() || sameOutcome)) {
             return Decision.WAIT;
         } else if (state == TransactionState.ONGOING || request.newClient() && !request.commit()) {
             boolean needsId = request.newClient() && known.producer().exhausted();

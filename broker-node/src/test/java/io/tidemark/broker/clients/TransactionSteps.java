@@ -115,6 +115,9 @@ final class TransactionSteps implements AutoCloseable {
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(read, 0, null, Integer.toString(value)));
             producer.send(new ProducerRecord<>(read, 1, null, Integer.toString(value + 1)));
+            // Java's producer can send a commit ahead of batches that it has only just queued. Once the last
+            // transaction is complete, Kafka and Tidemark answer that commit with INVALID_TXN_STATE (T2.12).
+            producer.flush();
             producer.commitTransaction();
         }
         awaitState(read, TransactionState.COMPLETE_COMMIT);

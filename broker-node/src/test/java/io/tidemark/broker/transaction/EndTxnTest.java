@@ -19,6 +19,7 @@ import static io.tidemark.broker.transaction.TransactionState.EMPTY;
 import static io.tidemark.broker.transaction.TransactionState.ONGOING;
 import static io.tidemark.broker.transaction.TransactionState.PREPARE_ABORT;
 import static io.tidemark.broker.transaction.TransactionState.PREPARE_COMMIT;
+import static io.tidemark.model.metadata.ErrorCode.CONCURRENT_TRANSACTIONS;
 import static io.tidemark.model.metadata.ErrorCode.INVALID_PRODUCER_ID_MAPPING;
 import static io.tidemark.model.metadata.ErrorCode.NONE;
 import static io.tidemark.model.metadata.ErrorCode.PRODUCER_FENCED;
@@ -93,12 +94,12 @@ class EndTxnTest {
 
     @ParameterizedTest
     @CsvSource({
-        "EMPTY,           INVALID_TXN_STATE, ends +1",
-        "ONGOING,         ends +1,           ends +1",
-        "PREPARE_COMMIT,  waits,             waits",
-        "PREPARE_ABORT,   waits,             waits",
-        "COMPLETE_COMMIT, INVALID_TXN_STATE, ends +1",
-        "COMPLETE_ABORT,  INVALID_TXN_STATE, ends +1"
+        "EMPTY,           INVALID_TXN_STATE,       ends +1",
+        "ONGOING,         ends +1,                 ends +1",
+        "PREPARE_COMMIT,  CONCURRENT_TRANSACTIONS, waits",
+        "PREPARE_ABORT,   CONCURRENT_TRANSACTIONS, waits",
+        "COMPLETE_COMMIT, INVALID_TXN_STATE,       ends +1",
+        "COMPLETE_ABORT,  INVALID_TXN_STATE,       ends +1"
     })
     void t2_12_newClient(TransactionState state, String commit, String abort) {
         assertThat(cell(state, NEW, E, COMMIT)).isEqualTo(commit);
@@ -158,6 +159,20 @@ class EndTxnTest {
         DrivenCoordinator coordinator = in(PREPARE_COMMIT, OLD);
         assertThat(coordinator.callAndSettle(end(OLD, epoch(E), COMMIT)).error())
                 .isEqualTo(NONE);
+    }
+
+    /** Java's producer sends its batches only when this commit is answered, and then repeats the commit. */
+    @ParameterizedTest
+    @EnumSource(names = {"PREPARE_ABORT", "PREPARE_COMMIT"})
+    void t2_12_commitThatOvertakesItsBatchesMayBeRepeated(TransactionState before) {
+        DrivenCoordinator coordinator = in(before, NEW);
+        assertThat(coordinator.callAndSettle(end(NEW, epoch(E), COMMIT)).error())
+                .isEqualTo(CONCURRENT_TRANSACTIONS);
+
+        coordinator.call(register(epoch(E), B));
+        assertThat(coordinator.callAndSettle(end(NEW, epoch(E), COMMIT)).error())
+                .isEqualTo(NONE);
+        assertThat(coordinator.state()).isEqualTo(COMPLETE_COMMIT);
     }
 
     /** Flink does this when it recovers from a checkpoint: a new producer has not yet learnt the protocol's level. */
