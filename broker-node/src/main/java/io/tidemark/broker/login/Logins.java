@@ -75,7 +75,7 @@ public final class Logins implements AutoCloseable {
      * @param access returns the newest users
      */
     public static Logins ofClients(ListenerValues listener, Principals principals, Supplier<AccessState> access) {
-        ScramProvider.install();
+        LoginProvider.install();
         return new Logins(listener, principals, new ScramUsers(access), null);
     }
 
@@ -170,7 +170,7 @@ public final class Logins implements AutoCloseable {
                 ChannelMetadataRegistry registry) {
             Order order = orders.get();
             Map<String, Object> own = new HashMap<>(values);
-            own.put(ScramProvider.KEY, users);
+            own.put(LoginProvider.KEY, users);
             own.put("principal.builder.class", SaslPrincipal.class);
             own.put(SaslPrincipal.KEY, (SaslPrincipal.Naming) server -> principals.of(new SaslAuthenticationContext(
                     server,

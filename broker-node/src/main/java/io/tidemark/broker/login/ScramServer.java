@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.NameCallback;
@@ -85,7 +84,7 @@ final class ScramServer implements SaslServer {
         if (!last.nonce().equals(challenge.nonce()) && !last.nonce().equals(hello.nonce() + challenge.nonce())) {
             throw new Refusal("the nonce belongs to another exchange");
         }
-        if (!Arrays.equals(last.channelBinding(), hello.gs2Header().getBytes(StandardCharsets.UTF_8))) {
+        if (!repeatsHeader(new String(last.channelBinding(), StandardCharsets.UTF_8))) {
             throw new Refusal("the channel binding differs from the first message");
         }
         byte[] signature = formatter.clientSignature(credential.storedKey(), hello, challenge, last);
@@ -97,6 +96,16 @@ final class ScramServer implements SaslServer {
         return new ScramMessages.ServerFinalMessage(
                         null, formatter.serverSignature(credential.serverKey(), hello, challenge, last))
                 .toBytes();
+    }
+
+    /**
+     * The header can name no other identity than the user's, so it makes no difference whether a client repeats that
+     * name as RFC 5802 says, leaves it out, or drops the "a=" as Kafka's classes do. Kafka accepts all three.
+     */
+    private boolean repeatsHeader(String binding) {
+        return binding.equals("n,a=" + hello.authorizationId() + ",")
+                || binding.equals("n,,")
+                || binding.equals(hello.gs2Header());
     }
 
     private static final class Refusal extends Exception {

@@ -57,15 +57,16 @@ class LoginTest {
         keys.put("sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512,PLAIN");
         keys.put(
                 PLAIN_JAAS,
-                PlainLoginModule.class.getName() + " required user_alice=\"hunter2\" user_bob=\"hunter3\";");
+                PlainLoginModule.class.getName() + " required user_alice=\"hunter2\" user_bob=\"hunter3\""
+                        + " \"user_CN=eve,O=x\"=\"hunter4\";");
         return keys;
     }
 
     private static OneListener listen(SecurityProtocol protocol, Map<String, String> more) throws Exception {
         OneListener listener = new OneListener(protocol, keys(more));
         for (ScramMechanism mechanism : ScramMechanism.values()) {
-            for (Map.Entry<String, String> user :
-                    Map.of("alice", "hunter2", "bob", "hunter3").entrySet()) {
+            for (Map.Entry<String, String> user : Map.of("alice", "hunter2", "bob", "hunter3", "CN=eve,O=x", "hunter4")
+                    .entrySet()) {
                 ScramCredential made = new ScramFormatter(mechanism).generateCredential(user.getValue(), 4100);
                 listener.quorum.apply(new MetadataRecord.UserScramCredentialSet(
                         new ScramUser(user.getKey(), mechanism.type()),
@@ -228,6 +229,48 @@ class LoginTest {
                 assertThat(answer.errorMessage()).endsWith("invalid credentials with SASL mechanism " + SCRAM);
                 assertThat(client.closedByPeer()).isTrue();
             }
+        }
+    }
+
+    /** U2.6: clients differ in how their second message repeats the header of the first. */
+    @ParameterizedTest
+    @CsvSource({
+        "'n,a=CN=3Deve=2CO=3Dx,', 'n,a=CN=3Deve=2CO=3Dx,', NONE",
+        "'n,a=CN=3Deve=2CO=3Dx,', 'n,,', NONE",
+        "'n,,', 'n,,', NONE",
+        "'n,a=CN=3Deve=2CO=3Dx,', 'n,a=bob,', SASL_AUTHENTICATION_FAILED",
+        "'n,,', 'y,,', SASL_AUTHENTICATION_FAILED"
+    })
+    void scramUserMayNameItselfAsTheAuthorizationIdentity(String header, String repeated, Errors expected)
+            throws Exception {
+        try (OneListener listener = listen();
+                RawClient client = new RawClient(listener.port)) {
+            byte[] hello = bytes(header + "n=CN=3Deve=2CO=3Dx,r=abc");
+            client.call(handshake(SCRAM, 1));
+            var challenge =
+                    new ScramMessages.ServerFirstMessage(step(client, hello).saslAuthBytes());
+            var last = new ScramMessages.ClientFinalMessage(bytes(repeated), challenge.nonce());
+            ScramFormatter formatter = new ScramFormatter(ScramMechanism.SCRAM_SHA_512);
+            byte[] salted = formatter.saltedPassword("hunter4", challenge.salt(), challenge.iterations());
+            last.proof(formatter.clientProof(salted, new ScramMessages.ClientFirstMessage(hello), challenge, last));
+
+            assertThat(step(client, last.toBytes()).error()).isEqualTo(expected);
+            if (expected == Errors.NONE) {
+                assertThat(listener.seen(client).principal().getName()).isEqualTo("CN=eve,O=x");
+            }
+        }
+    }
+
+    /** U2.8. */
+    @ParameterizedTest
+    @CsvSource({"'CN=eve,O=x', NONE", "bob, SASL_AUTHENTICATION_FAILED"})
+    void plainUserMayNameOnlyItselfAsTheAuthorizationIdentity(String identity, Errors expected) throws Exception {
+        try (OneListener listener = listen();
+                RawClient client = new RawClient(listener.port)) {
+            client.call(handshake("PLAIN", 1));
+
+            assertThat(step(client, bytes(identity + "\0CN=eve,O=x\0hunter4")).error())
+                    .isEqualTo(expected);
         }
     }
 

@@ -74,8 +74,13 @@ class TokenLoginTest {
     }
 
     private static String token(String signer, String issuer, String audience, long seconds) throws JoseException {
+        return token("alice", signer, issuer, audience, seconds);
+    }
+
+    private static String token(String subject, String signer, String issuer, String audience, long seconds)
+            throws JoseException {
         JwtClaims claims = new JwtClaims();
-        claims.setSubject("alice");
+        claims.setSubject(subject);
         claims.setIssuer(issuer);
         claims.setAudience(audience);
         claims.setIssuedAt(NumericDate.fromSeconds(NumericDate.now().getValue() - 1000));
@@ -115,6 +120,32 @@ class TokenLoginTest {
                         "sasl.oauthbearer.token.endpoint.url",
                         "file:" + tokenFile)))
                 .isEqualTo("User:alice");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "alice, alice, NONE",
+        "'CN=eve,O=x', CN=3Deve=2CO=3Dx, NONE",
+        "a=2Cb, a=3D2Cb, NONE",
+        "alice, bob, SASL_AUTHENTICATION_FAILED",
+        "alice, CN=3Deve, SASL_AUTHENTICATION_FAILED"
+    })
+    void clientMayNameOnlyItselfAsTheAuthorizationIdentity(String subject, String identity, Errors expected)
+            throws Exception {
+        try (RawClient client = new RawClient(listener.port)) {
+            client.call(
+                    new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"), (short) 1));
+            String token = token(subject, "issuer", "us", "tidemark", 600);
+
+            assertThat(step(client, "n,a=" + identity + ",\1auth=Bearer " + token + "\1\1")
+                            .error())
+                    .isEqualTo(expected);
+            if (expected == Errors.NONE) {
+                assertThat(listener.seen(client).principal().getName()).isEqualTo(subject);
+            } else {
+                assertThat(client.closedByPeer()).isTrue();
+            }
+        }
     }
 
     @Test
