@@ -42,20 +42,27 @@ public record Issuer(Issued own) {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     public static Issuer create(String name, Instant notAfter) {
-        return new Issuer(sign(null, name, notAfter, List.of()));
+        return new Issuer(sign(null, newKeys(), name, notAfter, List.of()));
     }
 
     /** @param hosts the host names and addresses under which the holder answers; none for a client */
     public Issued issue(String commonName, Instant notAfter, List<String> hosts) {
-        return sign(own, commonName, notAfter, hosts);
+        return sign(own, newKeys(), commonName, notAfter, hosts);
     }
 
-    /** @param signer null for a new issuer, which signs its own certificate */
-    private static Issued sign(Issued signer, String commonName, Instant notAfter, List<String> hosts) {
+    private static KeyPair newKeys() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
-            KeyPair pair = generator.generateKeyPair();
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java cannot create a key on the curve P-256", e);
+        }
+    }
+
+    /** @param signer null for a new issuer, which signs its own certificate */
+    static Issued sign(Issued signer, KeyPair pair, String commonName, Instant notAfter, List<String> hosts) {
+        try {
             X500Name subject =
                     new X500NameBuilder().addRDN(BCStyle.CN, commonName).build();
             Instant now = Instant.now();

@@ -9,6 +9,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
@@ -43,7 +44,7 @@ public record KeyMaterial(
     static final String TRUST_STORE = "ssl.truststore.location";
 
     private static final Map<String, String> SIGNATURES =
-            Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "DSA", "SHA256withDSA", "EdDSA", "EdDSA");
+            Map.of("EC", "SHA256withECDSA", "DSA", "SHA256withDSA", "EdDSA", "EdDSA");
 
     /** Reads the stores. Throws IllegalArgumentException or KafkaException with the reason if they cannot be used. */
     static KeyMaterial read(Map<String, String> keys) throws GeneralSecurityException, IOException {
@@ -54,11 +55,15 @@ public record KeyMaterial(
         SslEngineFactory factory = foreign ? (SslEngineFactory) Utils.newInstance(type) : new DefaultSslEngineFactory();
         Map<String, Object> values = config.originals();
         values.putAll(config.values());
+        Optional<KeyStore.PrivateKeyEntry> pem = foreign ? Optional.empty() : PemKey.read(config);
+        if (pem.isPresent()) {
+            values.keySet().removeAll(PemKey.KEYS);
+        }
         factory.configure(values);
 
         TrustManagerFactory trust = TrustManagerFactory.getInstance(config.getString("ssl.trustmanager.algorithm"));
         trust.init(factory.truststore());
-        KeyStore.PrivateKeyEntry own = firstKey(factory.keystore(), config);
+        KeyStore.PrivateKeyEntry own = pem.isPresent() ? pem.get() : firstKey(factory.keystore(), config);
         KeyMaterial material = new KeyMaterial(
                 own == null ? null : own.getPrivateKey(),
                 own == null
@@ -115,14 +120,25 @@ public record KeyMaterial(
                         + " is valid only from " + from + " to " + to + "; renew it");
             }
         }
-        Signature signature = Signature.getInstance(SIGNATURES.getOrDefault(key.getAlgorithm(), "SHA256withRSA"));
-        signature.initSign(key);
-        byte[] signed = signature.sign();
-        signature.initVerify(own().getPublicKey());
-        if (!signature.verify(signed)) {
+        if (!keyFits()) {
             throw new IllegalArgumentException(
                     "the private key does not belong to the certificate " + own().getSubjectX500Principal());
         }
+    }
+
+    private boolean keyFits() throws GeneralSecurityException {
+        if (key instanceof RSAKey secret && own().getPublicKey() instanceof RSAKey shown) {
+            return secret.getModulus().equals(shown.getModulus());
+        }
+        // Java 17 accepts no EdDSA signature of an empty message.
+        byte[] message = own().getEncoded();
+        Signature signature = Signature.getInstance(SIGNATURES.getOrDefault(key.getAlgorithm(), "SHA256withRSA"));
+        signature.initSign(key);
+        signature.update(message);
+        byte[] signed = signature.sign();
+        signature.initVerify(own().getPublicKey());
+        signature.update(message);
+        return signature.verify(signed);
     }
 
     /** Returns the own certificate; null without a key store. */

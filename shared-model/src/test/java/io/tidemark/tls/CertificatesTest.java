@@ -13,6 +13,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** U1.2, U1.4, U1.6, U4.1, U4.10. */
@@ -54,6 +56,44 @@ class CertificatesTest {
 
     private static X509Certificate[] chain(Issued issued) {
         return new X509Certificate[] {issued.certificate()};
+    }
+
+    @ParameterizedTest
+    @EnumSource(KeyKind.class)
+    void keyOfEachKindIsReadFromEachKindOfStore(KeyKind kind) throws Exception {
+        Issued issued = NODES.issue(kind, "broker-1");
+        issued.writePem(key);
+        assertThat(open().material().key()).isEqualTo(issued.key());
+
+        Map<String, String> values = TestIssuer.keys("", null, trust);
+        values.put("ssl.keystore.type", "PEM");
+        values.put("ssl.keystore.key", issued.keyPem().replace('\n', ' '));
+        values.put(
+                "ssl.keystore.certificate.chain",
+                Issued.pem(issued.certificate()).replace('\n', ' '));
+        Certificates fromValues = Certificates.open("INTERNAL", values);
+        assertThat(fromValues.own()).isEqualTo(issued.certificate());
+        assertThat(fromValues.material().ownTrust()).isTrue();
+
+        for (String type : List.of("PKCS12", "JKS")) {
+            KeyStore store = KeyStore.getInstance(type);
+            store.load(null, null);
+            store.setKeyEntry("own", issued.key(), "secret".toCharArray(), chain(issued));
+            try (OutputStream out = Files.newOutputStream(key)) {
+                store.store(out, "secret".toCharArray());
+            }
+            assertThat(open("ssl.keystore.type", type, "ssl.keystore.password", "secret")
+                            .own())
+                    .isEqualTo(issued.certificate());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RSA_PSS", "ED25519"})
+    void keyOfAnotherCertificateIsRefused(KeyKind kind) throws IOException {
+        new Issued(kind.generate().getPrivate(), NODES.issue(kind, "broker-1").certificate()).writePem(key);
+
+        assertThatThrownBy(this::open).hasMessageContaining("the private key does not belong to the certificate");
     }
 
     @Test

@@ -27,6 +27,11 @@ public final class TestIssuer {
         return issuer.issue(commonName, notAfter, List.of(hosts));
     }
 
+    public Issued issue(KeyKind kind, String commonName, String... hosts) {
+        return Issuer.sign(
+                issuer.own(), kind.generate(), commonName, Instant.now().plus(YEAR), List.of(hosts));
+    }
+
     public X509Certificate certificate() {
         return issuer.own().certificate();
     }

@@ -1,6 +1,7 @@
 package io.tidemark.broker.net;
 
 import com.google.common.base.Throwables;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.RecvByteBufAllocator;
@@ -9,17 +10,20 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
 import io.tidemark.node.Threads;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.KeyMaterial;
-import io.tidemark.tls.TlsPolicy;
 import java.io.UncheckedIOException;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLException;
@@ -38,21 +42,32 @@ public final class TlsEngines implements AutoCloseable {
     private static final Executor HANDSHAKES = Executors.newFixedThreadPool(
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2), Threads.numberedDaemons("handshake"));
 
-    /** BoringSSL always offers these. */
-    private static final List<String> NATIVE_SUITES =
-            List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+    /**
+     * The contexts of one reading of the stores. Each is null if no connection uses it, and all are if a plug-in creates
+     * the engines.
+     */
+    private record Contexts(
+            KeyMaterial stores,
+            SslContext nativeServer,
+            SslContext nativeClient,
+            SslContext jdkServer,
+            SslContext jdkClient) {
+        static Contexts none(KeyMaterial stores) {
+            return new Contexts(stores, null, null, null, null);
+        }
+    }
 
     private final Certificates certificates;
     private final ClientAuth clientAuth;
     private final String hostCheck;
-    private final SslProvider provider;
-
+    private final String wanted;
     private final PeerCertificates peers;
 
-    // Guarded by this. The contexts are null if a plug-in creates the engines.
-    private KeyMaterial stores;
-    private SslContext server;
-    private SslContext client;
+    /** The addresses of brokers with which BoringSSL has failed, perhaps because of the kind of their key. */
+    private final Set<String> needJdk = ConcurrentHashMap.newKeySet();
+
+    /** Guarded by this. */
+    private Contexts contexts = Contexts.none(null);
 
     /**
      * Throws IllegalArgumentException or UncheckedIOException if the keys cannot be used.
@@ -72,60 +87,84 @@ public final class TlsEngines implements AutoCloseable {
         if (material.plugIn() == null && material.key() == null) {
             throw new IllegalArgumentException("ssl.keystore.location is missing: the listener needs a certificate");
         }
-        this.provider = material.plugIn() == null ? provider(keys) : SslProvider.JDK;
+        this.wanted = keys.getOrDefault("ssl.engine", "auto");
         renew();
         certificates.onChange(this::renew);
         this.peers = new PeerCertificates(certificates);
     }
 
-    private SslProvider provider(Map<String, String> keys) {
-        String wanted = keys.getOrDefault("ssl.engine", "auto");
-        String obstacle = wanted.equals("jdk") ? "ssl.engine=jdk" : obstacleToNative();
-        if (obstacle == null) {
-            LOG.info("the listener {} encrypts with {}", certificates.listener(), OpenSsl.versionString());
-            return SslProvider.OPENSSL_REFCNT;
-        }
-        if (wanted.equals("native")) {
-            throw new IllegalArgumentException(
-                    "ssl.engine=native cannot be used: " + obstacle + "; set ssl.engine=auto");
-        }
-        LOG.info("the listener {} encrypts with the JDK, which needs more CPU: {}", certificates.listener(), obstacle);
-        return SslProvider.JDK;
-    }
-
-    /** Returns null if BoringSSL can serve this listener. */
-    private String obstacleToNative() {
-        if (!OpenSsl.isAvailable()) {
-            return "BoringSSL does not load (" + OpenSsl.unavailabilityCause().getMessage() + ")";
-        }
-        TlsPolicy policy = certificates.policy();
-        if (policy.protocols().contains("TLSv1.3") && !policy.suites().containsAll(NATIVE_SUITES)) {
-            return "BoringSSL cannot leave out a suite of TLS 1.3 (ssl.cipher.suites)";
-        }
-        if (!policy.suites().stream()
-                .allMatch(suite -> NATIVE_SUITES.contains(suite) || OpenSsl.isCipherSuiteAvailable(suite))) {
-            return "BoringSSL lacks a suite of ssl.cipher.suites";
-        }
-        String algorithm = certificates.material().key().getAlgorithm();
-        return List.of("RSA", "EC").contains(algorithm) ? null : "BoringSSL cannot use a key of the type " + algorithm;
-    }
-
     private void renew() {
         KeyMaterial material = certificates.material();
-        if (material.plugIn() != null) {
-            replace(material, null, null);
+        replace(material.plugIn() == null ? create(material) : Contexts.none(material));
+    }
+
+    /** Returns the reason why the JDK serves all connections; null if BoringSSL can be used. */
+    private String obstacleToNative(KeyMaterial material) {
+        String obstacle = wanted.equals("jdk") ? "ssl.engine=jdk" : BoringSsl.obstacle(certificates.policy(), material);
+        if (wanted.equals("native")) {
+            if (obstacle != null) {
+                throw new IllegalArgumentException(
+                        "ssl.engine=native cannot be used: " + obstacle + "; set ssl.engine=auto");
+            }
+        } else if (obstacle == null && !BoringSsl.verifies(material.own().getPublicKey())) {
+            // It could sign, but would end the handshake of another broker without the alert that learn() needs.
+            return "BoringSSL cannot verify a key on this curve";
+        }
+        return obstacle;
+    }
+
+    private Contexts create(KeyMaterial material) {
+        String obstacle = obstacleToNative(material);
+        boolean usesNative = obstacle == null;
+        boolean anyClientKey = clientAuth != ClientAuth.NONE && !wanted.equals("native");
+        logChoice(obstacle, anyClientKey);
+        SslProvider boring = SslProvider.OPENSSL_REFCNT;
+        return new Contexts(
+                material,
+                usesNative ? server(boring, SslContextBuilder.forServer(material.key(), material.chain())) : null,
+                usesNative && BoringSsl.verifies(material.chain())
+                        ? client(
+                                boring,
+                                SslContextBuilder.forClient()
+                                        .keyManager(material.key(), material.chain())
+                                        .applicationProtocolConfig(BoringSsl.PROMISE))
+                        : null,
+                !usesNative || anyClientKey
+                        ? server(SslProvider.JDK, SslContextBuilder.forServer(certificates.keyManager()))
+                        : null,
+                client(SslProvider.JDK, SslContextBuilder.forClient().keyManager(certificates.keyManager())));
+    }
+
+    private void logChoice(String obstacle, boolean anyClientKey) {
+        String listener = certificates.listener();
+        if (obstacle != null) {
+            LOG.info("the listener {} encrypts with the JDK, which needs more CPU: {}", listener, obstacle);
+        } else if (anyClientKey) {
+            LOG.info(
+                    "the listener {} encrypts with {} for brokers, and with the JDK for clients, which needs more CPU;"
+                            + " set ssl.engine=native if all certificates have RSA, P-256 or P-384 keys",
+                    listener,
+                    OpenSsl.versionString());
         } else {
-            replace(
-                    material,
-                    build(SslContextBuilder.forServer(material.key(), material.chain())
-                            .clientAuth(clientAuth)),
-                    build(SslContextBuilder.forClient()
-                            .keyManager(material.key(), material.chain())
-                            .endpointIdentificationAlgorithm(hostCheck.isEmpty() ? null : hostCheck)));
+            LOG.info("the listener {} encrypts with {}", listener, OpenSsl.versionString());
+            if (clientAuth == ClientAuth.OPTIONAL) {
+                LOG.warn(
+                        "a client of the listener {} is User:ANONYMOUS unless its certificate has an RSA, P-256 or P-384"
+                                + " key; set ssl.engine=auto to accept all kinds of keys",
+                        listener);
+            }
         }
     }
 
-    private SslContext build(SslContextBuilder builder) {
+    private SslContext server(SslProvider provider, SslContextBuilder builder) {
+        return build(provider, builder.clientAuth(clientAuth));
+    }
+
+    private SslContext client(SslProvider provider, SslContextBuilder builder) {
+        return build(provider, builder.endpointIdentificationAlgorithm(hostCheck.isEmpty() ? null : hostCheck));
+    }
+
+    private SslContext build(SslProvider provider, SslContextBuilder builder) {
         try {
             return builder.sslProvider(provider)
                     .trustManager(certificates.trustManager())
@@ -138,12 +177,10 @@ public final class TlsEngines implements AutoCloseable {
     }
 
     /** An engine keeps its context alive for as long as it needs it. */
-    private synchronized void replace(KeyMaterial newStores, SslContext newServer, SslContext newClient) {
-        ReferenceCountUtil.release(server);
-        ReferenceCountUtil.release(client);
-        stores = newStores;
-        server = newServer;
-        client = newClient;
+    private synchronized void replace(Contexts newer) {
+        ReferenceCountUtil.release(contexts.nativeServer());
+        ReferenceCountUtil.release(contexts.nativeClient());
+        contexts = newer;
     }
 
     /** Returns an allocator for a channel's encrypted bytes, with reads of up to sixteen TLS records. */
@@ -176,30 +213,59 @@ public final class TlsEngines implements AutoCloseable {
         return certificates;
     }
 
-    /** Returns the handler for an accepted connection. It has no deadline of its own. */
-    synchronized SslHandler accept(Channel channel, String host, int port) {
-        KeyMaterial material = stores;
+    /**
+     * Returns the handler for an accepted connection. It has no deadline of its own.
+     *
+     * @param hello the client's first message
+     */
+    synchronized SslHandler accept(Channel channel, String host, int port, ByteBuf hello) {
+        KeyMaterial material = contexts.stores();
         channel.attr(PeerCertificates.STORES).set(material);
         SslHandler handler = material.plugIn() == null
-                ? server.newHandler(channel.alloc(), HANDSHAKES)
+                ? serverFor(hello).newHandler(channel.alloc(), HANDSHAKES)
                 : new SslHandler(material.plugIn().createServerSslEngine(host, port), HANDSHAKES);
         handler.setHandshakeTimeoutMillis(0);
         handler.setWrapDataSize(0); // TlsWriter has joined the parts already
         return handler;
     }
 
+    /** A client whose key BoringSSL does not ask for sends no certificate, so there is no second try. */
+    private SslContext serverFor(ByteBuf hello) {
+        boolean useNative =
+                contexts.jdkServer() == null || contexts.nativeServer() != null && BoringSsl.isPromised(hello);
+        return useNative ? contexts.nativeServer() : contexts.jdkServer();
+    }
+
     /** Returns the handler for a connection to another broker, whose certificate must name {@code host} (U4.5). */
     public synchronized SslHandler connect(Channel channel, String host, int port) {
-        KeyMaterial material = stores;
+        KeyMaterial material = contexts.stores();
         channel.attr(PeerCertificates.STORES).set(material);
-        return material.plugIn() == null
-                ? client.newHandler(channel.alloc(), host, port, HANDSHAKES)
-                : new SslHandler(material.plugIn().createClientSslEngine(host, port, hostCheck), HANDSHAKES);
+        if (material.plugIn() != null) {
+            return new SslHandler(material.plugIn().createClientSslEngine(host, port, hostCheck), HANDSHAKES);
+        }
+        String address = host + ":" + port;
+        boolean useNative = contexts.nativeClient() != null && !needJdk.contains(address);
+        SslHandler handler = (useNative ? contexts.nativeClient() : contexts.jdkClient())
+                .newHandler(channel.alloc(), host, port, HANDSHAKES);
+        handler.handshakeFuture().addListener(done -> learn(address, handler, done.cause()));
+        return handler;
+    }
+
+    /** Chooses the engine of the next connection to a broker. A broker that is down or slow changes nothing. */
+    private void learn(String address, SslHandler handler, Throwable failure) {
+        if (failure == null) {
+            X509Certificate[] chain = PeerCertificates.chain(handler.engine().getSession());
+            if (chain.length > 0 && BoringSsl.verifies(List.of(chain))) {
+                needJdk.remove(address);
+            }
+        } else if (failure instanceof SSLException && !(failure instanceof SslHandshakeTimeoutException)) {
+            needJdk.add(address);
+        }
     }
 
     @Override
     public void close() {
         certificates.close();
-        replace(null, null, null);
+        replace(Contexts.none(null));
     }
 }

@@ -112,7 +112,10 @@ final class TlsHello extends ChannelDuplexHandler {
         try {
             InetSocketAddress from = (InetSocketAddress) ctx.channel().remoteAddress();
             ctx.pipeline()
-                    .addAfter(ctx.name(), null, engines.accept(ctx.channel(), from.getHostString(), from.getPort()));
+                    .addAfter(
+                            ctx.name(),
+                            null,
+                            engines.accept(ctx.channel(), from.getHostString(), from.getPort(), first));
         } catch (RuntimeException e) {
             ctx.fireExceptionCaught(e);
             return;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.net.LogLines;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.tls.KeyKind;
 import io.tidemark.tls.TestIssuer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,8 @@ import org.apache.logging.log4j.Level;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** U4.5: real brokers replicate over each secured protocol, with Kafka's clients on the same listener. */
 @Tag("cluster")
@@ -43,10 +46,14 @@ class SecuredReplicationTest {
     Path root;
 
     private Map<String, String> certificate(String prefix, String name, String host) {
+        return certificate(prefix, name, host, KeyKind.P256);
+    }
+
+    private Map<String, String> certificate(String prefix, String name, String host, KeyKind kind) {
         try {
             return TestIssuer.keys(
                     prefix,
-                    NODES.issue(name, host).writePem(root.resolve(name + ".pem")),
+                    NODES.issue(kind, name, host).writePem(root.resolve(name + ".pem")),
                     NODES.writePem(root.resolve(name + "-trust.pem")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -109,6 +116,18 @@ class SecuredReplicationTest {
     void brokersReplicateWithTheirCertificates() throws Exception {
         try (BrokerCluster cluster = cluster(
                 "SSL", Map.of("ssl.client.auth", "required"), id -> certificate(PREFIX, "broker-" + id, "localhost"))) {
+            replicates(client(cluster, "SSL", certificate("", "alice", "elsewhere")));
+        }
+    }
+
+    /** U1.3: the follower starts with BoringSSL, which cannot verify its leader. */
+    @ParameterizedTest
+    @EnumSource(names = {"ED25519", "P521"})
+    void brokersReplicateWithDifferentKindsOfKeys(KeyKind ofLeader) throws Exception {
+        try (BrokerCluster cluster = cluster(
+                "SSL",
+                Map.of("ssl.client.auth", "required"),
+                id -> certificate(PREFIX, "broker-" + id, "localhost", id == 1 ? ofLeader : KeyKind.P256))) {
             replicates(client(cluster, "SSL", certificate("", "alice", "elsewhere")));
         }
     }

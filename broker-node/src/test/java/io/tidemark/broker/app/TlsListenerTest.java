@@ -11,6 +11,7 @@ import io.tidemark.broker.net.RawClient;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.SecurityProtocol;
 import io.tidemark.tls.Issued;
+import io.tidemark.tls.KeyKind;
 import io.tidemark.tls.TestIssuer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cluster")
 class TlsListenerTest {
     private static final String AUTH = "ssl.client.auth";
+    private static final List<String> VERSIONS = List.of("TLSv1.3", "TLSv1.2");
 
     private TlsFiles files;
 
@@ -59,7 +61,7 @@ class TlsListenerTest {
 
     /** U1.5. */
     @ParameterizedTest
-    @ValueSource(strings = {"auto", "jdk"})
+    @ValueSource(strings = {"native", "jdk"})
     void certificateNamesTheClient(String engine) throws Exception {
         try (OneListener listener = listen("ssl.engine", engine, AUTH, "requested")) {
             assertThat(listener.principal(files.client(TlsFiles.CLIENTS.issue("alice"))))
@@ -71,9 +73,50 @@ class TlsListenerTest {
         }
     }
 
+    /** U1.3, U1.5. */
+    @ParameterizedTest
+    @ValueSource(strings = {"required", "requested"})
+    void certificateWithAnyKindOfKeyNamesTheClient(String auth) throws IOException {
+        try (OneListener listener = listen(AUTH, auth)) {
+            for (KeyKind kind : KeyKind.values()) {
+                Issued own = TlsFiles.CLIENTS.issue(kind, kind.name());
+                for (String version : VERSIONS) {
+                    try (SSLSocket socket = files.socket(listener.port, own)) {
+                        socket.setEnabledProtocols(new String[] {version});
+                        assertThat(listener.seen(new RawClient(socket)).principal())
+                                .as(version)
+                                .hasToString("User:CN=" + kind);
+                    }
+                }
+            }
+        }
+    }
+
+    /** U1.3, U1.6. */
+    @Test
+    void renewalMayBringAnyKindOfKey() throws IOException {
+        try (OneListener listener = listen()) {
+            for (KeyKind kind : KeyKind.values()) {
+                Issued renewed = TlsFiles.SERVERS.issue(kind, "broker-1", "127.0.0.1");
+                renewed.writePem(files.key);
+
+                for (String version : VERSIONS) {
+                    await(kind + " with " + version).ignoreExceptions().until(() -> {
+                        try (SSLSocket socket = files.socket(listener.port, null)) {
+                            socket.setEnabledProtocols(new String[] {version});
+                            listener.seen(new RawClient(socket));
+                            return socket.getSession().getPeerCertificates()[0].equals(renewed.certificate());
+                        }
+                    });
+                }
+            }
+            assertThat(listener.secured.warnings()).isEmpty();
+        }
+    }
+
     /** U1.5, U1.10. */
     @ParameterizedTest
-    @ValueSource(strings = {"auto", "jdk"})
+    @ValueSource(strings = {"native", "jdk"})
     void refusalsAreLoggedInClearWords(String engine) throws Exception {
         List<String> words =
                 List.of("has no certificate", "of the issuer CN=strangers", "CN=bob", "security.protocol=SSL");
@@ -135,7 +178,7 @@ class TlsListenerTest {
 
     /** U1.6, X17. */
     @ParameterizedTest
-    @ValueSource(strings = {"auto", "jdk"})
+    @ValueSource(strings = {"native", "jdk"})
     void newTrustStoreLocksOutAStolenCertificate(String engine) throws IOException {
         Issued stolen = TlsFiles.CLIENTS.issue("alice");
         try (OneListener listener = listen("ssl.engine", engine, AUTH, "required");
