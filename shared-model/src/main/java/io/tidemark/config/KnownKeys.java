@@ -30,7 +30,7 @@ public final class KnownKeys {
     /** True if a node with one of these roles reads the key from its file. */
     static boolean readBy(Set<NodeRole> roles, String key) {
         return roles.stream().anyMatch(role -> of(role).contains(key))
-                || roles.contains(NodeRole.BROKER) && ListenerKeys.isLimit(key)
+                || roles.contains(NodeRole.BROKER) && ListenerKeys.isOfBrokers(key)
                 || SecurityKeys.find(key).isPresent();
     }
 

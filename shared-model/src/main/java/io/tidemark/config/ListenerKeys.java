@@ -7,11 +7,12 @@ import java.util.Map;
 
 /**
  * Keys for one listener, as in Kafka: the key for all listeners with {@code listener.name.NAME.} in front, the name in
- * lower case. Only the limits for connections and {@link SecurityKeys} have an effect.
+ * lower case. Only the limits for connections, {@code ssl.engine} and {@link SecurityKeys} have an effect.
  */
 final class ListenerKeys {
     private static final String PREFIX = "listener.name.";
-    private static final List<String> LIMITS = List.of("max.connections", "max.connection.creation.rate");
+    private static final List<String> OF_BROKERS =
+            List.of("max.connections", "max.connection.creation.rate", "ssl.engine");
 
     private ListenerKeys() {}
 
@@ -21,9 +22,9 @@ final class ListenerKeys {
         return end < 0 ? key : key.substring(end + 1);
     }
 
-    /** True if the key is a limit of a single listener, which brokers read. */
-    static boolean isLimit(String key) {
-        return key.startsWith(PREFIX) && LIMITS.contains(general(key));
+    /** True if the key is for a single listener, and only brokers read it. */
+    static boolean isOfBrokers(String key) {
+        return key.startsWith(PREFIX) && OF_BROKERS.contains(general(key));
     }
 
     /** The value of a limit for each listener that has one of its own. */

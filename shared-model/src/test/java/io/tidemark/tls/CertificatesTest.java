@@ -9,14 +9,20 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.AlgorithmParameters;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,6 +92,29 @@ class CertificatesTest {
                             .own())
                     .isEqualTo(issued.certificate());
         }
+    }
+
+    @Test
+    void encryptedEdwardsKeyNeedsItsPassword() throws Exception {
+        Issued issued = NODES.issue(KeyKind.ED25519, "broker-1");
+        String algorithm = "PBEWithHmacSHA256AndAES_256";
+        Cipher cipher = Cipher.getInstance(algorithm);
+        cipher.init(
+                Cipher.ENCRYPT_MODE,
+                SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec("secret".toCharArray())));
+        AlgorithmParameters parameters = AlgorithmParameters.getInstance("PBES2");
+        parameters.init(cipher.getParameters().getEncoded());
+        byte[] encrypted = new EncryptedPrivateKeyInfo(
+                        parameters, cipher.doFinal(issued.key().getEncoded()))
+                .getEncoded();
+        SecretFile.write(
+                key,
+                "-----BEGIN ENCRYPTED PRIVATE KEY-----\n"
+                        + Base64.getMimeEncoder().encodeToString(encrypted) + "\n-----END ENCRYPTED PRIVATE KEY-----\n"
+                        + Issued.pem(issued.certificate()));
+
+        assertThat(open("ssl.key.password", "secret").material().key()).isEqualTo(issued.key());
+        assertThatThrownBy(() -> open("ssl.key.password", "wrong")).hasMessageContaining(key.toString());
     }
 
     @ParameterizedTest

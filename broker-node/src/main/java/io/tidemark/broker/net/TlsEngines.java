@@ -88,6 +88,9 @@ public final class TlsEngines implements AutoCloseable {
             throw new IllegalArgumentException("ssl.keystore.location is missing: the listener needs a certificate");
         }
         this.wanted = keys.getOrDefault("ssl.engine", "auto");
+        if (!List.of("auto", "native", "jdk", "").contains(wanted)) {
+            throw new IllegalArgumentException("ssl.engine: expected auto, native or jdk");
+        }
         renew();
         certificates.onChange(this::renew);
         this.peers = new PeerCertificates(certificates);

@@ -9,6 +9,7 @@ import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.LogLines;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.config.ConfigException;
+import io.tidemark.config.KnownKeys;
 import io.tidemark.config.SecurityProtocol;
 import io.tidemark.tls.Issued;
 import io.tidemark.tls.KeyKind;
@@ -351,6 +352,9 @@ class TlsListenerTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("the listener OUTER: ssl.keystore.location is missing");
         assertThatThrownBy(() -> listen(AUTH, "always")).hasMessageContaining(AUTH);
+        assertThat(KnownKeys.contains(OneListener.PREFIX + "ssl.engine")).isTrue();
+        assertThatThrownBy(() -> listen(OneListener.PREFIX + "ssl.engine", "fast"))
+                .hasMessageContaining("ssl.engine: expected");
         assertThatThrownBy(() -> listen("ssl.engine", "native", "ssl.cipher.suites", "TLS_AES_256_GCM_SHA384"))
                 .hasMessageContaining("set ssl.engine=auto");
         TlsFiles.CLIENTS.writePem(files.trust);
