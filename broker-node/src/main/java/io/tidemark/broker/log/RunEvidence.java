@@ -16,16 +16,18 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * the kernel's boot and the mount of the directory; empty if unknown
- * the run since which nothing was lost here
+ * the run since which nothing was lost here; empty while logs are doubted
  * "synced" if that run acknowledged only synced records
  * instance N     the instance of the file system, if known
+ * since RUN      that run, while logs are doubted
  * epoch N        the broker epoch under which the directory was last used
  * doubted LOG    one line for each log that may miss records, until a controller has judged it
  * synced LOG     one line for each log of which everything acknowledged is synced, although that run acknowledged
  *                unsynced records of other logs: topics with flush.messages=1
  * </pre>
  *
- * Versions before metadata level 2 read only the first three lines.
+ * Versions before metadata level 2 read only the first three lines. They would take doubted logs for intact if the
+ * second line named a run.
  */
 record RunEvidence(
         Boot boot, String lineage, boolean synced, long brokerEpoch, Set<LogName> doubted, Set<LogName> syncedLogs) {
@@ -34,6 +36,7 @@ record RunEvidence(
     private static final Logger LOG = LoggerFactory.getLogger(RunEvidence.class);
     private static final String SYNCED = "synced";
     private static final String INSTANCE = "instance ";
+    private static final String SINCE = "since ";
     private static final String EPOCH = "epoch ";
     private static final String DOUBTED = "doubted ";
     private static final String SYNCED_LOG = "synced ";
@@ -62,6 +65,7 @@ record RunEvidence(
             return unknown(-1);
         }
         long epoch = -1;
+        String lineage = lines[1];
         String instance = "";
         Set<LogName> doubted = new TreeSet<>();
         Set<LogName> syncedLogs = new TreeSet<>();
@@ -70,6 +74,8 @@ record RunEvidence(
                 epoch = Long.parseLong(line.substring(EPOCH.length()));
             } else if (line.startsWith(INSTANCE)) {
                 instance = line.substring(INSTANCE.length());
+            } else if (line.startsWith(SINCE)) {
+                lineage = line.substring(SINCE.length());
             } else if (line.startsWith(DOUBTED)) {
                 LogName.parse(line.substring(DOUBTED.length())).ifPresent(doubted::add);
             } else if (line.startsWith(SYNCED_LOG)) {
@@ -78,7 +84,7 @@ record RunEvidence(
         }
         return new RunEvidence(
                 new Boot(lines[0], instance),
-                lines.length > 1 ? lines[1] : "",
+                lineage,
                 lines.length > 2 && lines[2].equals(SYNCED),
                 epoch,
                 doubted,
@@ -92,9 +98,13 @@ record RunEvidence(
 
     /** Durable on return. */
     void write(Disk disk, Path directory) throws IOException {
-        List<String> lines = new ArrayList<>(List.of(boot.mount(), lineage, synced ? SYNCED : ""));
+        List<String> lines =
+                new ArrayList<>(List.of(boot.mount(), doubted.isEmpty() ? lineage : "", synced ? SYNCED : ""));
         if (!boot.instance().isEmpty()) {
             lines.add(INSTANCE + boot.instance());
+        }
+        if (!doubted.isEmpty()) {
+            lines.add(SINCE + lineage);
         }
         if (brokerEpoch >= 0) {
             lines.add(EPOCH + brokerEpoch);

@@ -186,9 +186,14 @@ class DataDirectoryTest {
         }
         open("boot 1");
         directory.startLoading();
+        String evidence = directory.evidence(false);
         assertThat(directory.openLog(directory.logs().get(0), SETTINGS).cut()).isTrue();
         directory.close();
+        assertThat(Files.readAllLines(root.resolve(RunEvidence.FILE)).get(1))
+                .as("the run that a version of level 1 would vouch for, since it reads no doubts")
+                .isEmpty();
         load("boot 1").log().abandon();
+        assertThat(directory.evidence(false)).isEqualTo(evidence);
         assertThat(directory.state().doubted()).containsExactly(new LogRef(NAME.topic(), NAME.partition()));
         assertThat(directory.nothingLost(false)).as("of the other logs").isTrue();
         directory.judged(5, false);
