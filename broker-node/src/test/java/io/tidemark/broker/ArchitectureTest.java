@@ -49,7 +49,9 @@ class ArchitectureTest {
     private static final JavaClasses MAIN =
             new ClassFileImporter().withImportOption(NO_TESTS).importPackages("io.tidemark.broker", DRILL);
 
+    /** Leaves out the name under which the first release started {@code FormatMain}. */
     private static final JavaClasses SHARED = new ClassFileImporter()
+            .withImportOption(location -> !location.contains("/model/config/FormatMain"))
             .withImportOption(NO_TESTS)
             .importPackages(ALL + "config", ALL + "model", ALL + "node", ALL + "tls");
 
