@@ -10,6 +10,7 @@ import io.tidemark.config.CleanerConfig;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.RepairOrder;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -171,6 +172,11 @@ final class CleanerThread implements Cleaner.Host {
                 (int) Math.min(SLICE_BYTES, rate),
                 Math.min(tableBytes, Runtime.getRuntime().maxMemory() / 4),
                 rate);
+    }
+
+    @Override
+    public boolean mergesSegments() {
+        return image.get().level() >= MetadataLevel.MERGED_SEGMENTS;
     }
 
     /** Returns the value that a request has set, or else that of the file. Earlier versions stored values unchecked. */

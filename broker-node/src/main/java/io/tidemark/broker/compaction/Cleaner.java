@@ -42,6 +42,11 @@ public final class Cleaner {
         boolean loopsLate();
 
         Limits limits();
+
+        /** False while this broker may go back to a version that cannot complete an interrupted merge (G1.44). */
+        default boolean mergesSegments() {
+            return true;
+        }
     }
 
     /**
@@ -122,6 +127,7 @@ public final class Cleaner {
         beganMs = nowMs();
         later(0, () -> {
             round = new Round(chosen.log, chosen.backlog, room, host.limits().tableBytes, secrets);
+            round.mergeSegments(host.mergesSegments());
             slice();
         });
     }

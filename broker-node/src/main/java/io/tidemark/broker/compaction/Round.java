@@ -41,6 +41,7 @@ public final class Round implements AutoCloseable {
     private final KeyTable keys;
     private final Sieve sieve;
     private Phase phase = Phase.MARKING;
+    private boolean merges = true;
     private int current;
 
     /** Reads the current segment; null between two segments. */
@@ -81,6 +82,11 @@ public final class Round implements AutoCloseable {
                 keys,
                 producers.orElseGet(ProducerStates::new),
                 segments.get(segments.size() - 1).end());
+    }
+
+    /** G1.44: pass false before the first {@link #work} if each new segment must replace exactly one. */
+    public void mergeSegments(boolean allowed) {
+        merges = allowed;
     }
 
     /**
@@ -185,7 +191,8 @@ public final class Round implements AutoCloseable {
     }
 
     private boolean isSmall(int number) {
-        return isSwept(number)
+        return merges
+                && isSwept(number)
                 && !segments.get(number).damaged()
                 && segments.get(number).size()
                         <= Math.min(SMALL_BYTES, log.settings().segments().bytes() / 4);
@@ -193,7 +200,8 @@ public final class Round implements AutoCloseable {
 
     /** True if the current segment may go into the file that is being written. */
     private boolean fits() throws IOException {
-        return gatherer.size() + segment().size()
+        return merges
+                && gatherer.size() + segment().size()
                         <= Math.min(log.settings().segments().bytes(), spareBytes)
                 && expireTogether(current);
     }

@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
  *   BASE-END.swap      decided: after a crash, recovery deletes the originals
  *   BASE.log           done
  * </pre>
+ *
+ * A single original is replaced in one step, so that a version that knows no swaps never finds a hole.
  */
 public final class SegmentSwap {
     private static final Pattern DECIDED = Pattern.compile("(\\d{20})-(\\d{20})\\.swap");
@@ -62,15 +64,20 @@ public final class SegmentSwap {
         index.deleteSnapshots(id, base + 1, summary.endOffset());
         // An entry that survived would point into a record of the new file, whose value may look like a batch.
         index.flush();
-        Path decided = files.directory().resolve(String.format("%020d-%020d.swap", base, summary.endOffset()));
-        files.disk().rename(replacement.path, decided);
-        complete(
-                files.disk(),
-                decided,
-                base,
-                replacement.originals.stream().map(Segment::path).toList());
+        install(base, summary.endOffset());
         index.put(id, base, replacement.index.takeUnstored(summary.size(), 0));
         index.putSummary(id, base, summary);
+    }
+
+    private void install(long base, long end) throws IOException {
+        List<Path> originals = replacement.originals.stream().map(Segment::path).toList();
+        if (originals.size() == 1) {
+            files.disk().rename(replacement.path, originals.get(0));
+            return;
+        }
+        Path decided = files.directory().resolve(String.format("%020d-%020d.swap", base, end));
+        files.disk().rename(replacement.path, decided);
+        complete(files.disk(), decided, base, originals);
     }
 
     /** G1.13: a power loss must not take the marker of a transaction whose records have replaced others. */

@@ -368,7 +368,7 @@ public final class SimDisk implements Disk {
     @Override
     public void rename(Path from, Path to) throws IOException {
         faults.before(Operation.RENAME, from, 0);
-        if (exists(to)) {
+        if (exists(to) && (directories.contains(from) || directories.contains(to))) {
             throw new FileAlreadyExistsException(to.toString());
         }
         for (NavigableMap<Path, Node> names : List.of(live, durable)) {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * 1       everything up to version 0.1
  * 2       levels of other features; the evidence of single logs and the last broker epoch in a registration;
  *         the controller's clock in answers to heartbeats; reports of replicas that are out of service or damaged;
- *         hand-overs of slow leaders
+ *         hand-overs of slow leaders; merges of compacted segments
  * 3       ACLs, SCRAM credentials and client quotas; transactions
  * 4       the comparison of logs after the loss of a whole ISR
  * </pre>
@@ -48,6 +48,9 @@ public final class MetadataLevel {
 
     /** Proposals with which a slow leader asks for a successor. */
     public static final int HAND_OVER = 2;
+
+    /** Compaction that puts segments together: after a crash, only a newer version finds the merged segment. */
+    public static final int MERGED_SEGMENTS = 2;
 
     /** Records and commands of ACLs, SCRAM credentials and client quotas (U4.11). */
     public static final int ACCESS = 3;
