@@ -5,6 +5,7 @@ import io.tidemark.broker.disk.RealDisk;
 import io.tidemark.broker.quorum.EntryAt;
 import io.tidemark.broker.quorum.MetadataListener.IndexedEntry;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery.Recovery;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +34,9 @@ import org.slf4j.LoggerFactory;
 final class KnownMetadata {
     private static final Logger LOG = LoggerFactory.getLogger(KnownMetadata.class);
     private static final String FILE = "metadata.known";
+    /** Has index and hash of the last entry at metadata level 1, whose versions ignore a {@link #FILE} with a hash. */
+    private static final String HASH_FILE = "metadata.known.hash";
+
     private static final String FORGOTTEN =
             "the controllers started with empty metadata and would delete this broker's data. Nothing was deleted."
                     + " Stop the controllers; docs/QUORUM.md explains how to restore the metadata, and what to do"
@@ -55,11 +59,17 @@ final class KnownMetadata {
     private IndexedEntry told;
 
     private boolean refused;
+    /** True if the hash belongs into {@link #HASH_FILE}. */
+    private boolean hashApart;
 
-    /** A content of the file. Contents are numbered, since they are written outside the lock of this object. */
-    private record Content(long number, String text) {}
+    /**
+     * A content of the file. Contents are numbered, since they are written outside the lock of this object.
+     *
+     * @param hashText for {@link #HASH_FILE}; "" if that is not needed
+     */
+    private record Content(long number, String text, String hashText) {}
 
-    private Content latest = new Content(0, "");
+    private Content latest = new Content(0, "", "");
 
     /** Guards the file and {@link #stored}. A sync can take seconds, and must not delay new metadata. */
     private final Object writing = new Object();
@@ -80,12 +90,14 @@ final class KnownMetadata {
             Matcher form =
                     FORM.matcher(new String(Files.readAllBytes(directory.resolve(FILE)), StandardCharsets.UTF_8));
             if (form.matches()) {
-                return new KnownMetadata(
+                KnownMetadata known = new KnownMetadata(
                         directory,
                         parsed(form.group(1)),
                         Long.parseLong(form.group(2)),
                         form.group(3) == null ? 0 : Long.parseUnsignedLong(form.group(3), 16),
                         form.group(4) == null ? "" : form.group(4));
+                known.readHashApart();
+                return known;
             }
             LOG.warn(
                     "{} is damaged: this broker accepts the metadata of any controllers, like a new broker, and sets"
@@ -95,6 +107,20 @@ final class KnownMetadata {
             // This is a new broker.
         }
         return new KnownMetadata(directory, Recovery.NONE, -1, 0, "");
+    }
+
+    private synchronized void readHashApart() throws IOException {
+        Path file = directory.resolve(HASH_FILE);
+        if (entryHash.isEmpty() && Files.exists(file)) {
+            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
+            hashApart = text.matches(index + " \\p{XDigit}{64}");
+            entryHash = hashApart ? text.substring(text.indexOf(' ') + 1) : "";
+        }
+    }
+
+    /** Receives the cluster's metadata level, which decides on the form of later writes. */
+    synchronized void level(int level) {
+        hashApart = level < MetadataLevel.KNOWN_ENTRY;
     }
 
     /**
@@ -251,15 +277,21 @@ final class KnownMetadata {
                 followed.all().stream().map(one -> one.id() + "@" + one.index()).collect(Collectors.joining(","));
         String text = "recovery=" + recoveries + " index=" + index
                 + (historyId == 0 ? "" : String.format(" history=%016x", historyId))
-                + (entryHash.isEmpty() ? "" : " entry=" + entryHash)
+                + (entryHash.isEmpty() || hashApart ? "" : " entry=" + entryHash)
                 + "\n";
-        latest = new Content(latest.number() + 1, text);
+        latest = new Content(latest.number() + 1, text, hashApart ? index + " " + entryHash + "\n" : "");
         return latest;
     }
 
     private void store(Content content) throws IOException {
         synchronized (writing) {
             if (content.number() > stored) {
+                if (!content.hashText().isEmpty()) {
+                    new RealDisk()
+                            .replace(
+                                    directory.resolve(HASH_FILE),
+                                    content.hashText().getBytes(StandardCharsets.UTF_8));
+                }
                 new RealDisk().replace(directory.resolve(FILE), content.text().getBytes(StandardCharsets.UTF_8));
                 stored = content.number();
             }

@@ -52,6 +52,9 @@ public final class MetadataLevel {
     /** Compaction that puts segments together: after a crash, only a newer version finds the merged segment. */
     public static final int MERGED_SEGMENTS = 2;
 
+    /** The hash of an entry in a broker's file {@code metadata.known}. */
+    public static final int KNOWN_ENTRY = 2;
+
     /** Records and commands of ACLs, SCRAM credentials and client quotas (U4.11). */
     public static final int ACCESS = 3;
 
