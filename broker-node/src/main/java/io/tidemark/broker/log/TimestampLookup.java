@@ -3,11 +3,15 @@ package io.tidemark.broker.log;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 
-/** Finds records by their exact timestamps: the index limits the search to a region, whose records are then read. */
+/**
+ * Finds records by their exact timestamps: the index limits the search to a region, whose records are then read. Markers
+ * count as records, as in the index (R4.51).
+ */
 public final class TimestampLookup {
     private final PartitionId id;
     private final SegmentList segments;
@@ -43,15 +47,44 @@ public final class TimestampLookup {
     }
 
     /**
-     * The first record with the largest timestamp of the log, if its offset is at least {@code from} and below
-     * {@code to}.
+     * The first record with the largest timestamp from offset {@code from} on, if its offset is below {@code to}.
      */
     Optional<Found> largest(long from, long to) throws IOException {
-        long largest = -1;
+        Segment first = segments.holding(from);
+        long ofLater = -1;
         for (Segment segment : segments.from(from)) {
-            largest = Math.max(largest, maxTimestampOf(segment));
+            ofLater = segment == first ? -1 : Math.max(ofLater, maxTimestampOf(segment));
         }
-        return largest < 0 ? Optional.empty() : firstAtOrAfter(largest, from, to);
+        Optional<Found> found = firstWith(Math.max(ofLater, maxTimestampOf(first)), from);
+        if (found.isEmpty() && first.base() < from) {
+            // The largest timestamp of the first segment is that of a deleted record.
+            found = firstWith(Math.max(ofLater, maxTimestampFrom(first, from)), from);
+        }
+        return found.filter(record -> record.offset() < to);
+    }
+
+    private Optional<Found> firstWith(long largest, long from) throws IOException {
+        return largest < 0 ? Optional.empty() : firstAtOrAfter(largest, from, end);
+    }
+
+    private long maxTimestampFrom(Segment segment, long from) throws IOException {
+        MemoryIndex memory = indexOf(segment);
+        int entry = memory.floorOffset(from);
+        BatchScanner scanner =
+                segment.scanner(entry < 0 ? 0 : memory.get(entry).position(), BatchScanner.BULK, Long.MAX_VALUE);
+        long largest = -1;
+        for (; scanner != null; scanner = LogScan.behindDamage(segment, scanner, segments.endOf(segment, end))) {
+            for (BatchHeader header = scanner.next(); header != null; header = scanner.next()) {
+                if (header.baseOffset() >= from) {
+                    largest = Math.max(largest, header.newestRecordMs());
+                } else if (header.nextOffset() > from) {
+                    for (Record record : recordsOf(segment, scanner.batchPosition(), header)) {
+                        largest = Math.max(largest, record.offset() >= from ? record.timestamp() : -1);
+                    }
+                }
+            }
+        }
+        return largest;
     }
 
     /** The largest timestamp of a segment in ms; -1 if its records have none. */
@@ -78,7 +111,7 @@ public final class TimestampLookup {
         while (scanner != null) {
             BatchHeader header = scanner.next();
             while (header != null && header.baseOffset() < to) {
-                if (header.maxTimestamp() >= timestamp && header.nextOffset() > from && !header.isControl()) {
+                if (header.maxTimestamp() >= timestamp && header.nextOffset() > from) {
                     Optional<Found> found = findInBatch(segment, scanner.batchPosition(), header, timestamp, from);
                     if (found.isPresent()) {
                         return found.filter(record -> record.offset() < to);
@@ -111,19 +144,24 @@ public final class TimestampLookup {
 
     private Optional<Found> findInBatch(Segment segment, int position, BatchHeader header, long timestamp, long from)
             throws IOException {
+        for (Record record : recordsOf(segment, position, header)) {
+            if (record.timestamp() >= timestamp && record.offset() >= from) {
+                return Optional.of(new Found(record.offset(), record.timestamp(), header.leaderEpoch()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns no records if the batch is damaged. */
+    private Iterable<Record> recordsOf(Segment segment, int position, BatchHeader header) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(header.sizeInBytes());
         if (segment.file().read(bytes, position) != header.sizeInBytes()) {
             throw new IOException(segment.path() + ": the file ends inside a batch");
         }
         if (!BatchHeader.checksumMatches(bytes, 0, header.sizeInBytes())) {
             LogScan.findGaps(segment, segments.endOf(segment, end));
-            return Optional.empty();
+            return List.of();
         }
-        for (Record record : MemoryRecords.readableRecords(bytes.flip()).records()) {
-            if (record.timestamp() >= timestamp && record.offset() >= from) {
-                return Optional.of(new Found(record.offset(), record.timestamp(), header.leaderEpoch()));
-            }
-        }
-        return Optional.empty();
+        return MemoryRecords.readableRecords(bytes.flip()).records();
     }
 }

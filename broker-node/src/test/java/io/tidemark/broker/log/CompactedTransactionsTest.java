@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.log.TransactionalLog.Stop;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compacts logs with transactions (G1.13, T3.19, T3.20). */
 @Tag("core")
@@ -23,6 +29,100 @@ class CompactedTransactionsTest {
         assertThat(rig.keyed().shape()).hasSize(3).startsWith("0-0 0:a=1", "1-2");
         rig.restart(Stop.INDEX_DELETED, 4);
         assertThat(rig.aborted(0, 4)).containsExactly("1@1");
+    }
+
+    /** G1.23: batches of several producers and of aborted transactions are emptied side by side. */
+    @Test
+    void consumerGetsNoTwoEmptyBatchesInARow() throws IOException {
+        TransactionalLog leader = new TransactionalLog(1)
+                .write("a=1; 1:x=1; 2:x=2; 1:x=3; 1:abort; 2:x=4; 2:commit; 3:y=1; b=1; 3:y=2; seal")
+                .write("3:y=3; 4:y=4; seal; 3:y=5; 3:abort; 4:abort; c=1; seal");
+        leader.keyed().compact();
+        TransactionalLog follower = new TransactionalLog(2);
+        follower.log.cleaned().completeFrom(0, leader.log.logEndOffset());
+        while (follower.log.logEndOffset() < leader.log.logEndOffset()) {
+            follower.copyBatchFrom(leader);
+        }
+
+        for (TransactionalLog replica : List.of(leader, follower)) {
+            assertThat(replica.keyed().shape()).as("followers get all").contains("1-1", "2-2", "3-3");
+            assertThat(replica.committed()).containsExactly("0:a=1", "5:x=4", "8:b=1", "15:c=1");
+            for (long from = 0; from < 16; from++) {
+                for (int maxBytes : new int[] {1, 250, 400, 1 << 20}) {
+                    assertThat(consumed(replica, from, maxBytes))
+                            .as("from %d, %d bytes", from, maxBytes)
+                            .doesNotContain("00")
+                            .endsWith("1");
+                }
+            }
+        }
+    }
+
+    /** G1.23. */
+    @Test
+    void oneAnswerSpansManyRunsOfEmptyBatches() throws IOException {
+        TransactionalLog rig = new TransactionalLog(1);
+        rig.log.settings(LogSettings.DEFAULTS);
+        int runs = BatchRegion.MOST_HOLES + 10;
+        for (int i = 0; i < runs; i++) {
+            rig.write("1:a=1; 1:a=2; 1:abort");
+        }
+        rig.write("seal").keyed().compact();
+
+        ReadResult.Slice first = (ReadResult.Slice) rig.keyed().read(0, true);
+
+        assertThat(first.nextOffset()).isEqualTo(3L * (BatchRegion.MOST_HOLES + 1));
+        ByteBuffer sent = ByteBuffer.allocate(first.slice().length());
+        for (FileSlice part : first.slice().retain().split()) {
+            part.copyTo(sent);
+            part.release();
+        }
+        assertThat(sent.flip()).isEqualTo(LogRig.bytes(first));
+        assertThat(consumed(rig, 0, 1 << 20)).isEqualTo("1".repeat(runs));
+    }
+
+    /** Returns the numbers of records in the batches that a consumer gets up to the log end offset. */
+    private static String consumed(TransactionalLog rig, long from, int maxBytes) throws IOException {
+        StringBuilder counts = new StringBuilder();
+        for (long offset = from; offset < rig.log.logEndOffset(); ) {
+            ReadResult result = rig.log.read(offset, Long.MAX_VALUE, maxBytes, true, true);
+            if (result instanceof ReadResult.Cold cold) {
+                cold.warm().run();
+            } else if (result instanceof ReadResult.Slice slice) {
+                for (RecordBatch batch :
+                        MemoryRecords.readableRecords(LogRig.bytes(slice)).batches()) {
+                    batch.ensureValid();
+                    counts.append(batch.countOrNull());
+                    offset = batch.nextOffset();
+                }
+                assertThat(slice.nextOffset()).isEqualTo(offset);
+                slice.slice().release();
+            } else {
+                offset = ((ReadResult.Skipped) result).nextOffset();
+            }
+        }
+        return counts.toString();
+    }
+
+    /** R4.51. */
+    @ParameterizedTest
+    @EnumSource(Stop.class)
+    void lookUpsByTimeFindMarkers(Stop stop) throws IOException {
+        TransactionalLog rig = new TransactionalLog(1).write("1:a=1");
+        rig.keyed()
+                .append(MemoryRecords.withEndTransactionMarker(
+                                1, 500, 0, 1, (short) 0, new EndTransactionMarker(ControlRecordType.ABORT, 0))
+                        .buffer());
+        rig.write("a=2; seal");
+        TimestampLookup.Found marker = new TimestampLookup.Found(1, 500, 0);
+        assertThat(rig.log.offsetOfMaxTimestamp(3)).contains(marker);
+
+        rig.keyed().compact();
+        rig.restart(stop, 3);
+
+        assertThat(rig.log.offsetOfMaxTimestamp(3)).contains(marker);
+        assertThat(rig.log.offsetForTimestamp(0, 3)).contains(marker);
+        assertThat(rig.log.offsetForTimestamp(500, 1)).isEmpty();
     }
 
     /** TX22. */

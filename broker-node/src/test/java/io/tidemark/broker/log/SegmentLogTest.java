@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.FileRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -430,5 +432,21 @@ class SegmentLogTest {
         assertThat(rig.log.offsetOfMaxTimestamp(59)).isEmpty();
         rig.log.raiseLogStart(7);
         assertThat(rig.log.offsetForTimestamp(0, 60)).contains(new TimestampLookup.Found(7, 107, 0));
+    }
+
+    /** R4.51. */
+    @Test
+    void largestTimestampIsThatOfARecordThatIsNotDeleted() throws IOException {
+        rig.append(0, Batches.compressed(0, 0, 10, 900));
+        KeyedLog keyed = new KeyedLog(rig.log);
+        keyed.append(
+                MemoryRecords.withRecords(10, Compression.NONE, 0, KeyedLog.record(800, "a"), KeyedLog.record(300, "b"))
+                        .buffer());
+        keyed.seal().write(0, "c");
+
+        rig.log.raiseLogStart(11);
+        assertThat(rig.log.offsetOfMaxTimestamp(13)).contains(new TimestampLookup.Found(11, 300, 0));
+        rig.log.raiseLogStart(13);
+        assertThat(rig.log.offsetOfMaxTimestamp(13)).isEmpty();
     }
 }
