@@ -5,6 +5,7 @@ import io.tidemark.model.codec.proto.TopicP;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ImageBuilder;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.Map;
@@ -36,6 +37,10 @@ public final class SnapshotCodec {
                 .setHistoryId(image.historyId())
                 .setLevel(image.level())
                 .setNextProducerId(image.nextProducerId());
+        if (image.level() > MetadataLevel.OLDEST) {
+            // Controllers of the oldest level accept any number as the level, but stop at this field (R7.99).
+            builder.addFeatureLevels(RecordCodec.featureLevel(MetadataLevel.FEATURE, image.level()));
+        }
         image.featureLevels()
                 .forEach((feature, level) -> builder.addFeatureLevels(RecordCodec.featureLevel(feature, level)));
         image.brokers().values().forEach(broker -> builder.addBrokers(RecordCodec.of(broker)));

@@ -240,6 +240,26 @@ class CodecTest {
         assertThatThrownBy(() -> QueryCodec.decodePoll(bytes)).isInstanceOf(UnreadableException.class);
     }
 
+    /** A controller of level 1 does not look at the level of a snapshot, but stops at a field that it does not know. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void snapshotAboveLevelOneHasAFieldOfLevelTwo(int level) {
+        ClusterImage image = ClusterImage.EMPTY.apply(
+                0,
+                new MetadataEntry(
+                        ClusterImage.EMPTY.tip(),
+                        0,
+                        entry(new RandomValues(1), List.of()).cause(),
+                        List.of(new MetadataRecord.LevelFinalized(level)),
+                        new QuorumReply.Done()));
+
+        assertThat(SnapshotCodec.of(image).getFeatureLevelsCount()).isEqualTo(level == 1 ? 0 : 1);
+        ClusterImage read = SnapshotCodec.decode(SnapshotCodec.encode(image));
+        assertThat(read.level()).isEqualTo(level);
+        assertThat(read.featureLevels()).isEmpty();
+        assertThat(read.digest()).isEqualTo(image.digest());
+    }
+
     @Test
     void unreadableMetadataLevelIsExplained() {
         MetadataEntry raised =
