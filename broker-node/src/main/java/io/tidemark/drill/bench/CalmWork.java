@@ -18,7 +18,7 @@ record CalmWork(String bootstrap, Servers servers, Departures departures, int se
             topics.configure(TOPIC, "retention.bytes", Long.toString(RETENTION_BYTES));
         }
         figures.add(speed, new Throughput(bootstrap, servers, login).megabytesPerSecond(TOPIC, seconds));
-        List<Departure> all = departures.of(TOPIC);
+        List<Departure> all = departures.of(TOPIC, PARTITIONS);
         all.forEach(departure -> figures.tell(departure.text()));
         long handedOver = all.stream().filter(Departure::handOver).count();
         figures.add(shrinks, (double) (all.size() - handedOver));

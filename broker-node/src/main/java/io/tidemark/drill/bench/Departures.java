@@ -1,9 +1,12 @@
 package io.tidemark.drill.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.drill.DrillException;
 import io.tidemark.drill.run.Tool;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Reads from Tidemark's metadata log when replicas have left an ISR, and when leaders have changed. The log has every
@@ -19,14 +22,24 @@ record Departures(Path tool, Path controller) {
      */
     record Departure(long atMs, boolean handOver, String text) {}
 
-    List<Departure> of(String topic) {
-        return parse(Tool.output(List.of(tool.toString(), "why", "--json", "--dir", controller.toString(), topic)));
+    /** Returns the departures of all partitions in the order of time. */
+    List<Departure> of(String topic, int partitions) {
+        return IntStream.range(0, partitions)
+                .mapToObj(partition -> Tool.output(List.of(
+                        tool.toString(), "why", "--json", "--dir", controller.toString(), topic + "-" + partition)))
+                .flatMap(lines -> parse(lines).stream())
+                .sorted(Comparator.comparingLong(Departure::atMs))
+                .toList();
     }
 
-    /** @param lines the output of {@code why --json} */
+    /** @param lines the output of {@code why --json} for one partition */
     static List<Departure> parse(String lines) {
-        return lines.lines()
-                .map(Tool::json)
+        List<JsonNode> rows = lines.lines().map(Tool::json).toList();
+        if (rows.stream().noneMatch(row -> row.path("after").has("isr"))) {
+            // Even a calm partition has its creation, so a count of 0 would mean nothing here.
+            throw new DrillException("the metadata log shows no state of the partition: " + lines);
+        }
+        return rows.stream()
                 .filter(row ->
                         row.path("before").has("isr") && row.path("after").has("isr"))
                 .filter(row -> leaderChanged(row) || members(row, "after") < members(row, "before"))

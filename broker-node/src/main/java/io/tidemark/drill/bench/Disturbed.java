@@ -43,7 +43,7 @@ record Disturbed(String bootstrap, Servers servers, int seconds) {
         figures.add(Figure.SLOW_P99, later);
         figures.add(Figure.SLOW_RATIO, later / usual);
         departures.ifPresent(log -> {
-            List<Departure> all = log.of(topic);
+            List<Departure> all = log.of(topic, PARTITIONS);
             all.forEach(departure -> figures.tell(departure.text()));
             List<Long> leftMs = all.stream()
                     .map(Departure::atMs)

@@ -1,6 +1,7 @@
 package io.tidemark.drill.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.drill.bench.Departures.Departure;
 import io.tidemark.drill.bench.Disturbed.Stall;
@@ -22,6 +23,12 @@ class DeparturesTest {
 
         assertThat(Departures.parse(lines))
                 .containsExactly(new Departure(2, false, "left"), new Departure(5, true, "leads"));
+    }
+
+    @Test
+    void historyWithoutStatesIsNotTakenForACalmOne() {
+        assertThatThrownBy(() -> Departures.parse("{\"text\":\"created\",\"before\":null,\"after\":null}"))
+                .hasMessageContaining("no state of the partition");
     }
 
     @Test
