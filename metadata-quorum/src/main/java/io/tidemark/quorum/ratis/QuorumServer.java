@@ -96,7 +96,7 @@ public final class QuorumServer implements AutoCloseable {
         duties = new LeaderDuties(machine, division.getInfo(), decisions, commands, clock, settings, first);
         brokers = new BrokerConnections(machine, division.getInfo(), decisions, clock, duties::submit, settings);
         snapshotter = new Snapshotter(machine, server, group.getGroupId(), clock, history, settings);
-        silentMembers = new SilentMembers(division, clock);
+        silentMembers = new SilentMembers(division, clock, settings.electionTimeoutMinMs());
         if (joining) {
             join.enter();
             QuorumStorage.takesPart(settings.directory());

@@ -32,8 +32,7 @@ final class SilentMembers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SilentMembers.class);
     private static final long LOOK_MS = 250;
 
-    /** The active controller hears from a live follower several times a second. */
-    private static final long QUIET_MS = 1_000;
+    private static final long LEAST_QUIET_MS = 1_000;
 
     private static final long FIRST_WAIT_MS = 2_000;
 
@@ -45,15 +44,19 @@ final class SilentMembers implements AutoCloseable {
 
     private final RaftServer.Division division;
     private final NodeClock clock;
+    /** A follower that has not answered for longer is silent. Ratis sends two heartbeats in an election timeout. */
+    private final long quietMs;
+
     private final ScheduledThreadPoolExecutor thread;
     /** Closing a connection to a silent peer blocks for seconds. */
     private final ExecutorService closing;
     /** Used on {@link #thread} only. */
     private final Map<RaftPeerId, Renewal> renewals = new HashMap<>();
 
-    SilentMembers(RaftServer.Division division, NodeClock clock) {
+    SilentMembers(RaftServer.Division division, NodeClock clock, long electionTimeoutMinMs) {
         this.division = division;
         this.clock = clock;
+        this.quietMs = Math.max(LEAST_QUIET_MS, electionTimeoutMinMs);
         String name = "controller-" + division.getId() + "-peers";
         this.closing = Executors.newCachedThreadPool(Threads.daemon(name + "-closing"));
         this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemon(name));
@@ -83,7 +86,7 @@ final class SilentMembers implements AutoCloseable {
         if (division.getInfo().isLeader()) {
             RoleInfoProto role = division.getInfo().getRoleInfoProto();
             for (ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
-                if (follower.getLastRpcElapsedTimeMs() > QUIET_MS) {
+                if (follower.getLastRpcElapsedTimeMs() > quietMs) {
                     silent.add(RaftPeerId.valueOf(follower.getId().getId()));
                 }
             }
