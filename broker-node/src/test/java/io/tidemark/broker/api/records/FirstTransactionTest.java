@@ -46,7 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions in a cluster of metadata level 1, whose broker 2 and controller 102 may be too old for them (T1.5). */
-@Tag("core")
+@Tag("cluster")
 class FirstTransactionTest extends HandDrivenBroker {
     private static final Producer PRODUCER = new Producer(7, (short) 0);
 
