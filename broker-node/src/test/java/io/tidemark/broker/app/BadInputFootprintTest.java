@@ -10,6 +10,7 @@ import io.tidemark.quorum.ratis.QuorumHarness;
 import io.tidemark.quorum.ratis.QuorumServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -62,6 +63,9 @@ class BadInputFootprintTest {
     private static final String VICTIM = "victim";
     private static final int OF_EACH_KIND = 25;
     private static final int STALLED = 5_000;
+
+    /** So many stalled clients come or go before the test waits for the nodes. */
+    private static final int AT_ONCE = 100;
 
     @TempDir
     private static Path root;
@@ -302,9 +306,13 @@ class BadInputFootprintTest {
     void hundredsOfBadInputsLeaveNothingBehind() throws Exception {
         sendAll(1); // buffers and classes of the first time stay
         bystanders.goOn();
-        ClusterImage image = cluster.quorum().converged();
         Footprint before = Footprint.now();
         QuorumServer controller = steadyController();
+        // Collections that pause all brokers for seconds make a leader hand over, so no footprint is taken between the
+        // two
+        // images.
+        cluster.awaitIsr(SERVED, 0, 3);
+        ClusterImage image = cluster.quorum().converged();
         try (LogLines log = new LogLines()) {
             long start = System.nanoTime();
             sendAll(2);
@@ -317,10 +325,10 @@ class BadInputFootprintTest {
                     .isSubsetOf(log.complaints());
         }
         assertThat(cluster.quorum().leader()).isSameAs(controller);
-        isBackAt(before);
         ClusterImage now = cluster.quorum().converged();
         assertThat(now.topics()).isEqualTo(image.topics());
         assertThat(now.brokers()).isEqualTo(image.brokers());
+        isBackAt(before);
         assertThat(Files.size(cluster.directory(cluster.partition(VICTIM, 0).leader())
                         .resolve(VICTIM + "-0/00000000000000000000.log")))
                 .isZero();
@@ -416,14 +424,38 @@ class BadInputFootprintTest {
                             case 1 -> new byte[] {0, 0, 1, 0, 0, 3, 0};
                             default -> new byte[] {'P', 'R', 'I', ' '};
                         }));
+                keepPace(ports, i);
             }
             bystanders.goOn();
+            for (int i = 0; i < count; i++) {
+                clients.get(i).close();
+                keepPace(ports, i);
+            }
         } finally {
             for (SocketChannel client : clients) {
                 client.close();
             }
         }
         assertThat(cluster.quorum().converged().brokers()).isEqualTo(image.brokers());
+    }
+
+    /**
+     * Waits after every {@link #AT_ONCE} clients until each node has served a later connection. The kernel accepts
+     * connections faster than the nodes, and all controllers of this process share the threads of one transport. Thousands
+     * of connections in their queues would delay Raft's heartbeats beyond an election timeout, and would still be there
+     * when the footprint is taken.
+     */
+    private static void keepPace(List<Integer> ports, int client) throws IOException {
+        if ((client + 1) % AT_ONCE != 0) {
+            return;
+        }
+        for (int port : ports) {
+            try (Socket probe = new Socket("127.0.0.1", port)) {
+                probe.setSoTimeout((int) BrokerCluster.PATIENCE.toMillis());
+                probe.shutdownOutput();
+                probe.getInputStream().readAllBytes();
+            }
+        }
     }
 
     /** Each asks for all that was written, again and again, as long as the kernel takes its requests. */
