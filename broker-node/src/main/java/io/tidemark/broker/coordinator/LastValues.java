@@ -98,14 +98,26 @@ final class LastValues {
 
     /** Passes each entry to {@code goOn} until that returns false. It may remove the entry. */
     void forEach(IntPredicate goOn) {
-        for (int number = 0; number < pages.size(); number++) {
+        forEach(0, goOn);
+    }
+
+    /**
+     * Like {@link #forEach(IntPredicate)}, from that entry on, which may have been removed since. Returns the entry at
+     * which {@code goOn} returned false, or {@link #NO_ENTRY}.
+     */
+    int forEach(int from, IntPredicate goOn) {
+        int first = from >>> POSITION_BITS;
+        for (int number = first; number < pages.size(); number++) {
             ByteBuffer page = pages.get(number);
-            for (int at = 0; at < page.position(); at += HEADER + page.getInt(at + KEY_SIZE) + page.getInt(at + ROOM)) {
+            for (int at = number == first ? position(from) : 0;
+                    at < page.position();
+                    at += HEADER + page.getInt(at + KEY_SIZE) + page.getInt(at + ROOM)) {
                 if (page.getInt(at + VALUE_SIZE) != GONE && !goOn.test(number << POSITION_BITS | at)) {
-                    return;
+                    return number << POSITION_BITS | at;
                 }
             }
         }
+        return NO_ENTRY;
     }
 
     long offset(int entry) {

@@ -6,7 +6,6 @@ import io.tidemark.broker.transaction.StateRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Keeps the last state record of each transactional id as it was read, and decodes it when it is needed. */
 final class LoadedIds implements RestingIds {
@@ -61,11 +60,8 @@ final class LoadedIds implements RestingIds {
     }
 
     @Override
-    public void forEach(Consumer<StateRecord> each) {
-        values.forEach(entry -> {
-            each.accept(decode(entry));
-            return true;
-        });
+    public int list(int from, int limit, List<StateRecord> records) {
+        return values.forEach(from, entry -> records.size() < limit && records.add(decode(entry)));
     }
 
     private StateRecord take(int entry) {

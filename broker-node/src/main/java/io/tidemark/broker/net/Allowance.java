@@ -3,8 +3,7 @@ package io.tidemark.broker.net;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * Charges one request to the quotas of its client. Called on the event loop of the connection, except for
- * {@link #workBegins} and {@link #workEnds}.
+ * Charges one request to the quotas of its client. May be called on any thread.
  */
 public interface Allowance {
     /** For a request to which no quota applies. */

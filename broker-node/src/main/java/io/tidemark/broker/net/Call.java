@@ -3,6 +3,7 @@ package io.tidemark.broker.net;
 import io.tidemark.broker.access.Decisions;
 import io.tidemark.broker.access.Rights;
 import java.net.InetAddress;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -10,9 +11,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * One request of a connection, which gets exactly one response. The handler runs on the connection's event loop. The
- * response may be given at once or later, on any thread. Responses leave in the order of the requests, in whatever
- * order they are given.
+ * One request of a connection, which gets exactly one response. The handler runs on the connection's event loop, or
+ * {@link #onWorker}; either way the next request is handed over only when it has returned. The response may be given at
+ * once or later, on any thread. Responses leave in the order of the requests, in whatever order they are given.
  */
 public interface Call extends Frame {
     RequestHeader header();
@@ -53,7 +54,7 @@ public interface Call extends Frame {
     /** Sets the rights of this call. Called once, before the handler of its API runs. */
     void grant(Rights rights);
 
-    /** Returns the decisions that the connection remembers (U3.3). Called on the event loop only. */
+    /** Returns the decisions that the connection remembers (U3.3); a worker gets new ones. */
     Decisions decisions();
 
     /** Unique among the connections of this process, and higher for a connection that was accepted later. */
@@ -61,6 +62,19 @@ public interface Call extends Frame {
 
     /** Index of the event loop that serves the connection, 0 .. loops - 1. */
     int loopIndex();
+
+    /**
+     * True if the calling thread is a worker that runs the handler of this call (X22). It may wait for the event loops,
+     * and must not touch their state.
+     */
+    default boolean onWorker() {
+        return false;
+    }
+
+    /** Returns the threads for batches that are slow to validate; null if there are none. */
+    default Executor slowValidation() {
+        return null;
+    }
 
     /** False once the connection is closed. {@link #respond} is still allowed then, and does nothing. */
     boolean connectionOpen();
@@ -104,9 +118,6 @@ public interface Call extends Frame {
     /** Sets the {@link #allowance}. Must be called before the handler receives the call. */
     default void chargeTo(Allowance allowance) {}
 
-    /**
-     * Hands over no further request of the connection for that time. Responses still leave. Called on the event loop
-     * only.
-     */
+    /** Hands over no further request of the connection for that time. Responses still leave. */
     default void mute(int ms) {}
 }

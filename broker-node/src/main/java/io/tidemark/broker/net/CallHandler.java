@@ -1,6 +1,9 @@
 package io.tidemark.broker.net;
 
-/** Handles requests on the event loop of their connection, in the order of their arrival. Must not block. */
+/**
+ * Handles the requests of each connection in the order of their arrival: on its event loop, where it must not block, or
+ * {@link Call#onWorker}.
+ */
 @FunctionalInterface
 public interface CallHandler {
     /**

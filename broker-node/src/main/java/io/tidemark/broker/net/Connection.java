@@ -1,6 +1,7 @@
 package io.tidemark.broker.net;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -17,14 +18,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Serves one client connection: hands over requests as they arrive and sends responses in the order of the requests.
  * A request that depends on an earlier one is postponed until that one is answered, and later requests stay behind it.
+ * They also stay behind a request that one of the {@link RequestWorkers} has, until its handler has returned.
  * Stops reading while too many requests are outstanding, or while there is no memory for the next one. A request is
  * outstanding until its response has been written to the socket, so a client that does not read its responses is not
  * read either. All state is confined to the event loop.
@@ -35,6 +37,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     private final LoopHost host;
     private final NetSettings settings;
     private final CallHandler handler;
+    private final RequestWorkers workers;
     private final Complaints complaints;
     private final String listenerName;
     private final long id;
@@ -55,6 +58,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     private ConnectionCall awaited;
     /** The call whose response ends the connection; null if there is none. */
     private ConnectionCall closing;
+    /** True while the newest request is with a worker, or waits for one. */
+    private boolean withWorker;
+    /** A large request that waits for the answers to all earlier ones; else null. */
+    private ByteBuf unparsed;
 
     private ChannelHandlerContext context;
     private InetAddress clientAddress;
@@ -83,6 +90,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
             LoopHost host,
             NetSettings settings,
             CallHandler handler,
+            RequestWorkers workers,
             Complaints complaints,
             String listenerName,
             long id,
@@ -90,6 +98,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         this.host = host;
         this.settings = settings;
         this.handler = handler;
+        this.workers = workers;
         this.complaints = complaints;
         this.listenerName = listenerName;
         this.id = id;
@@ -155,6 +164,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
             postponed.handled();
             postponed = null;
         }
+        if (unparsed != null) {
+            unparsed.release();
+            unparsed = null;
+        }
         calls.forEach(ConnectionCall::dropAnswer);
         calls.clear();
     }
@@ -186,12 +199,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     }
 
     private boolean holdsRequestsBack() {
-        return postponed != null || paused && reader.unfinished();
+        return withWorker || postponed != null || paused && reader.unfinished();
     }
 
     /** True if no further request may be taken from the reader now. */
     private boolean stopped() {
-        return paused || held || postponed != null || closing != null;
+        return paused || held || withWorker || postponed != null || closing != null;
     }
 
     /** Closes the connection once the response to this call is sent, and hands over no further request. */
@@ -256,6 +269,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     public void holdRequests(Runnable then) {
         held = true;
         readOrNot();
+        afterAllAnswers(then);
+    }
+
+    private void afterAllAnswers(Runnable then) {
         if (calls.isEmpty()) {
             then.run();
         } else {
@@ -330,20 +347,65 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     }
 
     private void accept(ByteBuf frame) throws InvalidFrameException {
-        ConnectionCall call = null;
+        RequestParser.Parsed parsed;
+        boolean taken = false;
         try {
             if (gate != null && !gate.passes(frame)) {
                 return;
             }
-            call = new ConnectionCall(this, frame, RequestParser.parse(frame.nioBuffer()));
+            parsed = RequestParser.parseIfQuick(frame.nioBuffer());
+            taken = true;
         } finally {
-            if (call == null) {
+            if (!taken) {
                 frame.release();
             }
         }
-        calls.add(call);
-        hold(1, call.bytes());
+        if (parsed == null) {
+            // A parsed request may take much heap, so it must not have to wait for its turn afterwards.
+            unparsed = frame;
+            awaitWorker();
+            afterAllAnswers(this::parseOnWorker);
+            return;
+        }
+        boolean onLoop = RequestWorkers.staysOnLoop(parsed.header().apiKey());
+        ConnectionCall call = new ConnectionCall(this, frame, parsed, onLoop ? null : workersFor(frame));
+        add(call);
         handOverInTurn(call);
+    }
+
+    /** Counts a call as outstanding, and gives it its place in the order of responses. */
+    void add(ConnectionCall call) {
+        if (!closed) {
+            calls.add(call);
+            hold(1, call.bytes());
+        }
+    }
+
+    private Executor workersFor(ByteBuf frame) {
+        return workers.of(
+                frame.getShort(frame.readerIndex()),
+                frame.readableBytes(),
+                listenerName,
+                identity().principal());
+    }
+
+    private void parseOnWorker() {
+        ByteBuf frame = unparsed;
+        unparsed = null;
+        Executor threads = workersFor(frame);
+        threads.execute(() -> ConnectionCall.parseAndHandle(this, frame, threads, handler));
+    }
+
+    private void awaitWorker() {
+        withWorker = true;
+        outliveInput();
+        readOrNot();
+    }
+
+    /** Called when the handler of a request has returned on a worker. */
+    void workerDone() {
+        withWorker = false;
+        resume();
     }
 
     /** Hands over the newest call, or postpones it. */
@@ -355,32 +417,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
             readOrNot();
             return;
         }
-        try {
-            handler.handle(call);
-        } catch (Exception e) {
-            LOG.error("cannot handle the request {}", call.header(), e);
-            call.respond(call.body().getErrorResponse(e));
-        } finally {
-            call.handled();
+        if (call.needsWorker()) {
+            awaitWorker();
         }
+        call.passTo(handler);
     }
 
-    /** Encodes a response, and writes all responses that are now next in order. Called on the event loop only. */
-    void answered(ConnectionCall call, AbstractResponse response) {
+    /** Takes the encoded response of a call, and writes all that are now next in order. Called on the event loop only. */
+    void answered(ConnectionCall call, List<Object> parts) {
         if (closed) {
-            if (response != null) {
-                MessageEncoder.releaseRegions(response);
-            }
+            release(parts);
             return;
         }
-        try {
-            call.encode(context.alloc(), response);
-        } catch (RuntimeException e) {
-            MessageEncoder.releaseRegions(response);
-            LOG.error("cannot encode the response to {}", call.header(), e);
-            close("the response could not be encoded");
-            return;
-        }
+        call.answer(parts);
         hold(0, call.answerBytes());
         if (call == awaited) {
             host.execute(this::resume); // not at once: the caller may be in the middle of a partition's work
@@ -443,7 +492,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         }
     }
 
-    /** Called when a mute has ended, or the awaited call has been answered. */
+    /** Called when a mute has ended, the awaited call has been answered, or a worker is done. */
     private void resume() {
         if (!closed) {
             paused = full() || muted();
@@ -490,7 +539,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
      * Called on the event loop only.
      */
     boolean isIdle(long now, long nanos) {
-        return !closed && calls.isEmpty() && now - usedNanos > nanos;
+        return !closed && !withWorker && calls.isEmpty() && now - usedNanos > nanos;
     }
 
     /**
@@ -515,6 +564,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
 
     private boolean full() {
         return outstandingCalls >= settings.maxOutstandingCalls() || outstandingBytes >= settings.maxOutstandingBytes();
+    }
+
+    /** May be called on any thread. */
+    ByteBufAllocator allocator() {
+        return context.alloc();
+    }
+
+    RequestWorkers workers() {
+        return workers;
     }
 
     LoopHost host() {

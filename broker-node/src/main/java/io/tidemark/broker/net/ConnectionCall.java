@@ -1,7 +1,6 @@
 package io.tidemark.broker.net;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.IllegalReferenceCountException;
 import io.tidemark.broker.access.Decisions;
 import io.tidemark.broker.access.Rights;
@@ -9,6 +8,8 @@ import java.net.InetAddress;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -16,15 +17,27 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** A request of a {@link Connection}, and its place in the order of responses. */
+/**
+ * A request of a {@link Connection}, and its place in the order of responses. Its handler runs, and its response is
+ * encoded, either both on the event loop or both on one of the {@link RequestWorkers}.
+ */
 final class ConnectionCall implements Call {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionCall.class);
+
     private final Connection connection;
     private final ByteBuf frame;
     private final int bytes;
     private final RequestHeader header;
     private final AbstractRequest body;
     private final RequestOrder order;
+    /** Null for a call that stays on the event loop. */
+    private final Executor workers;
+    /** The worker that runs the handler now, else null. Other threads only compare it with themselves. */
+    private Thread worker;
+
     private final AtomicBoolean answered = new AtomicBoolean();
     /**
      * The encoded response. Null until the response is given, empty if nothing is to be sent. Used on the event loop
@@ -37,13 +50,77 @@ final class ConnectionCall implements Call {
     private Rights rights = Rights.NONE;
 
     /** Takes over the caller's reference to the frame. */
-    ConnectionCall(Connection connection, ByteBuf frame, RequestParser.Parsed parsed) {
+    ConnectionCall(Connection connection, ByteBuf frame, RequestParser.Parsed parsed, Executor workers) {
+        this.workers = workers;
         this.connection = connection;
         this.frame = frame;
         this.bytes = frame.readableBytes();
         this.header = parsed.header();
         this.body = parsed.body();
         this.order = new RequestOrder(body);
+    }
+
+    /** Called on a worker with a request that was too large for the event loop. Takes over the frame. */
+    static void parseAndHandle(Connection connection, ByteBuf frame, Executor workers, CallHandler handler) {
+        RequestParser.Parsed parsed = null;
+        try {
+            parsed = connection.open() ? RequestParser.parse(frame.nioBuffer()) : null;
+        } catch (InvalidFrameException | Error e) {
+            later(connection, () -> connection.close(e instanceof Error ? e.toString() : e.getMessage()));
+        }
+        if (parsed == null) {
+            frame.release();
+            return;
+        }
+        ConnectionCall call = new ConnectionCall(connection, frame, parsed, workers);
+        later(connection, () -> connection.add(call));
+        call.handleOnWorker(handler);
+    }
+
+    boolean needsWorker() {
+        return workers != null;
+    }
+
+    /** Runs the handler. If that {@link #needsWorker}, {@link Connection#workerDone} follows. */
+    void passTo(CallHandler handler) {
+        if (workers == null) {
+            handle(handler);
+        } else {
+            workers.execute(() -> handleOnWorker(handler));
+        }
+    }
+
+    private void handle(CallHandler handler) {
+        try {
+            handler.handle(this);
+        } catch (Exception e) {
+            LOG.error("cannot handle the request {}", header, e);
+            respond(body.getErrorResponse(e));
+        } finally {
+            handled();
+        }
+    }
+
+    private void handleOnWorker(CallHandler handler) {
+        worker = Thread.currentThread();
+        try {
+            handle(handler);
+        } catch (RuntimeException | Error e) {
+            closeConnection(e.toString());
+        } finally {
+            worker = null;
+            later(connection, connection::workerDone);
+        }
+    }
+
+    @Override
+    public boolean onWorker() {
+        return worker == Thread.currentThread();
+    }
+
+    @Override
+    public Executor slowValidation() {
+        return connection.workers().batches();
     }
 
     /** Returns the newest of the other calls that is unanswered and that this one depends on; null if there is none. */
@@ -81,7 +158,7 @@ final class ConnectionCall implements Call {
 
     @Override
     public void mute(int ms) {
-        connection.mute(ms);
+        onLoop(() -> connection.mute(ms));
     }
 
     /** Memory of the encoded response without its records, in bytes. */
@@ -93,20 +170,43 @@ final class ConnectionCall implements Call {
         return answer != null;
     }
 
-    void encode(ByteBufAllocator allocator, AbstractResponse given) {
-        AbstractResponse response = allowance.settle(given);
+    /** Returns the parts to send; null if the connection is closed, or is closed for a failure of the encoding. */
+    private List<Object> encode(AbstractResponse given) {
+        if (!connection.open()) {
+            MessageEncoder.releaseRegions(given);
+            return null;
+        }
+        try {
+            return partsOf(allowance.settle(given));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            MessageEncoder.releaseRegions(given);
+            LOG.error("cannot encode the response to {}", header, e);
+            closeConnection("the response could not be encoded");
+            return null;
+        }
+    }
+
+    private List<Object> partsOf(AbstractResponse response) {
         if (response == null) {
-            answer = List.of();
-            return;
+            return List.of();
         }
         long began = allowance.workBegins();
         ResponseHeader responseHeader = header.toResponseHeader();
-        answer = MessageEncoder.encode(
-                allocator, responseHeader.data(), responseHeader.headerVersion(), response.data(), body.version());
-        for (Object part : answer) {
+        List<Object> parts = MessageEncoder.encode(
+                connection.allocator(),
+                responseHeader.data(),
+                responseHeader.headerVersion(),
+                response.data(),
+                body.version());
+        allowance.workEnds(began);
+        return parts;
+    }
+
+    void answer(List<Object> parts) {
+        answer = parts;
+        for (Object part : parts) {
             answerBytes += part instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
         }
-        allowance.workEnds(began);
     }
 
     List<Object> takeAnswer() {
@@ -127,13 +227,13 @@ final class ConnectionCall implements Call {
             MessageEncoder.releaseRegions(response);
             return false;
         }
-        onLoop(new Answered(this, response));
+        send(response);
         return true;
     }
 
     @Override
     public void respondAndClose(AbstractResponse response) {
-        connection.closeAfter(this);
+        onLoop(() -> connection.closeAfter(this));
         respond(response);
     }
 
@@ -142,7 +242,7 @@ final class ConnectionCall implements Call {
         if (!answered.compareAndSet(false, true)) {
             return false;
         }
-        onLoop(new Answered(this, null));
+        send(null);
         return true;
     }
 
@@ -152,11 +252,28 @@ final class ConnectionCall implements Call {
         onLoop(() -> connection.close(reason));
     }
 
-    /** Passes the response to the connection; null if nothing is to be sent. */
+    /** @param response null if nothing is to be sent */
+    private void send(AbstractResponse response) {
+        Answered task = new Answered(this, response);
+        if (workers == null) {
+            onLoop(task);
+        } else if (onWorker()) {
+            task.run();
+        } else {
+            workers.execute(task);
+        }
+    }
+
+    /** Encodes the response and passes it to the connection. */
     private record Answered(ConnectionCall call, AbstractResponse response) implements Runnable {
         @Override
         public void run() {
-            call.connection.answered(call, response);
+            List<Object> parts = call.encode(response);
+            if (parts != null && call.workers == null) {
+                call.connection.answered(call, parts);
+            } else if (parts != null) {
+                later(call.connection, () -> call.connection.answered(call, parts));
+            }
         }
     }
 
@@ -164,7 +281,15 @@ final class ConnectionCall implements Call {
         if (connection.host().inLoop()) {
             task.run();
         } else {
+            later(connection, task);
+        }
+    }
+
+    private static void later(Connection connection, Runnable task) {
+        try {
             connection.host().eventLoop().execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("connection {} has ended with its event loop", connection.id());
         }
     }
 
@@ -223,7 +348,7 @@ final class ConnectionCall implements Call {
 
     @Override
     public Decisions decisions() {
-        return connection.decisions();
+        return workers == null ? connection.decisions() : new Decisions();
     }
 
     @Override

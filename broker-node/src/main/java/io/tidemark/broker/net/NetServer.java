@@ -63,6 +63,7 @@ public final class NetServer implements AutoCloseable {
     private final List<LoopHost> loops = new ArrayList<>();
     private final Complaints complaints = new Complaints();
     private final FrameBudget budget;
+    private final RequestWorkers workers;
 
     private static final AttributeKey<Long> NUMBER = AttributeKey.valueOf("connection number");
 
@@ -91,6 +92,7 @@ public final class NetServer implements AutoCloseable {
     NetServer(NetSettings settings, ConnectionSettings limits, long frameBytes, Consumer<Throwable> onLoopFailure) {
         this.settings = settings;
         this.limits = limits;
+        this.workers = new RequestWorkers(settings.loops());
         this.budget = new FrameBudget(frameBytes);
         this.admission = new Admission(limits, complaints, this::closeSilentOne, this::closeIdleOnes);
         this.strangers = new Strangers(admission::most);
@@ -229,6 +231,7 @@ public final class NetServer implements AutoCloseable {
                 host,
                 settings,
                 handler,
+                workers,
                 complaints,
                 listener.name(),
                 channel.attr(NUMBER).get(),
@@ -286,6 +289,7 @@ public final class NetServer implements AutoCloseable {
         List<ChannelFuture> closing = new ArrayList<>();
         connections.keySet().forEach(channel -> closing.add(channel.close()));
         closing.forEach(future -> future.awaitUninterruptibly(1, TimeUnit.SECONDS));
+        workers.close();
         loops.forEach(host -> host.eventLoop().execute(host.frames()::close));
         group.shutdownGracefully(0, 3, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
     }

@@ -30,6 +30,10 @@ final class RequestParser {
      */
     private static final int MAX_HEADER_FIELDS = 5 + 2 * MAX_HEADER_TAGS;
 
+    // The limits of Produce and Fetch on an event loop: about 10,000 partitions each.
+    private static final int QUICK_PRODUCE_FIELDS = 32 << 10;
+    private static final int QUICK_FETCH_FIELDS = 64 << 10;
+
     private RequestParser() {}
 
     record Parsed(RequestHeader header, AbstractRequest body) {}
@@ -39,6 +43,24 @@ final class RequestParser {
      * becomes one of version 0 that carries the unknown version. Throws if any other request is unknown or malformed.
      */
     static Parsed parse(ByteBuffer frame) throws InvalidFrameException {
+        return parse(frame, false);
+    }
+
+    /** Like {@link #parse}, for an event loop: returns null if the request must be parsed by a worker (X22). */
+    static Parsed parseIfQuick(ByteBuffer frame) throws InvalidFrameException {
+        short key = frame.remaining() < Short.BYTES ? -1 : frame.getShort(frame.position());
+        if (key != ApiKeys.PRODUCE.id && key != ApiKeys.FETCH.id) {
+            return RequestSizes.isSmall(key, frame.remaining()) ? parse(frame) : null;
+        }
+        try {
+            return parse(frame, true);
+        } catch (InvalidFrameException e) {
+            return null; // The worker finds out whether the request is malformed or only large.
+        }
+    }
+
+    /** @param quick true for a Produce or Fetch request on an event loop; the result may then be null */
+    private static Parsed parse(ByteBuffer frame, boolean quick) throws InvalidFrameException {
         int bytes = frame.remaining();
         RequestHeader header;
         try {
@@ -60,11 +82,14 @@ final class RequestParser {
         if (key != ApiKeys.PRODUCE && bytes > MAX_BYTES_WITHOUT_RECORDS) {
             throw new InvalidFrameException("a " + key + " request of " + bytes + " bytes is too large");
         }
+        int quickFields = key == ApiKeys.FETCH ? QUICK_FETCH_FIELDS : QUICK_PRODUCE_FIELDS;
+        int maxFields = quick ? quickFields : RequestFields.MAX_FIELDS;
         try {
+            if (quick && key == ApiKeys.PRODUCE && !RequestSizes.hasFewTopics(frame, version)) {
+                return null;
+            }
             return new Parsed(
-                    header,
-                    AbstractRequest.parseRequest(key, version, new RequestFields(frame, RequestFields.MAX_FIELDS))
-                            .request);
+                    header, AbstractRequest.parseRequest(key, version, new RequestFields(frame, maxFields)).request);
         } catch (RuntimeException e) {
             throw new InvalidFrameException(
                     "a " + key + " request of version " + version + " is not readable: " + e.getMessage(), e);

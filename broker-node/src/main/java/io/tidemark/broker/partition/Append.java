@@ -1,12 +1,14 @@
 package io.tidemark.broker.partition;
 
 import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.replica.ReplicaEvent;
 import io.tidemark.broker.traffic.Counted;
 import io.tidemark.broker.work.Work;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
 
 /**
  * One batch of a client on its way into the log. It is validated first, then the replica decides whether it is
@@ -30,6 +32,12 @@ class Append extends Work {
 
     /** True after the first run. A transactional batch runs again when it has waited for its coordinator. */
     private boolean counted;
+    /** The threads that validate this batch; null if the loop does. */
+    private Executor validators;
+    /** True while the partition is paused for the validation. */
+    private boolean validating;
+
+    private ClientBatch.RefusedException invalid;
 
     /** R5.3, R5.20-R5.32: a batch of a producer. */
     Append(OpenPartition partition, ClientWrites writes, ClientBatch batch, short acks, long deadlineMs) {
@@ -55,6 +63,13 @@ class Append extends Work {
         this.leaderEpoch = leaderEpoch;
     }
 
+    /** Earlier batches must not wait for a slow validation. Called before each {@link #run}. */
+    @Override
+    public final boolean afterWrite() {
+        validators = batch.slowValidation(partition.settings());
+        return validators != null;
+    }
+
     @Override
     public final ReplicaEvent run() {
         partition.countForTopic(Counted.PRODUCE_REQUESTS, counted ? 0 : 1);
@@ -77,23 +92,52 @@ class Append extends Work {
                 answer(ErrorCode.KAFKA_STORAGE_ERROR, -1, -1, NO_ROOM);
                 return null;
             }
-            try {
-                bytes = batch.validated(
-                        partition.settings(),
-                        partition.replica().stagedEnd(),
-                        partition.replica().state().leaderEpoch());
-            } catch (ClientBatch.RefusedException e) {
-                batch.answered(ErrorCode.UNKNOWN_SERVER_ERROR, -1, -1, e.getMessage(), e);
-                batch.release();
+            TopicSettings settings = partition.settings();
+            long baseOffset = partition.replica().stagedEnd();
+            int epoch = partition.replica().state().leaderEpoch();
+            if (validators != null) {
+                // The verdict and the offset stay valid, because no other work of the partition runs meanwhile.
+                validating = true;
+                partition.work().compute(validators, () -> validate(settings, baseOffset, epoch), () -> {
+                    validating = false;
+                    return request(verdict);
+                });
                 return null;
             }
+            validate(settings, baseOffset, epoch);
+        }
+        return request(verdict);
+    }
+
+    private void validate(TopicSettings settings, long baseOffset, int epoch) {
+        try {
+            bytes = batch.validated(settings, baseOffset, epoch);
+        } catch (ClientBatch.RefusedException e) {
+            invalid = e;
+        }
+    }
+
+    /** Answers a batch whose partition has stopped during its validation. */
+    @Override
+    public final void end() {
+        if (validating) {
+            refuse();
+        }
+    }
+
+    /** Returns the event for the replica; null if the batch is invalid, and has been answered. */
+    private ReplicaEvent request(ProducerVerdict verdict) {
+        if (invalid != null) {
+            batch.answered(ErrorCode.UNKNOWN_SERVER_ERROR, -1, -1, invalid.getMessage(), invalid);
+            batch.release();
+            return null;
         }
         if (verdict instanceof ProducerVerdict.Duplicate stored
                 && partition.settings().logAppendTime()) {
             batch.stampedBefore(stored.timestampMs());
         }
         return new ReplicaEvent.ProduceRequested(
-                writes.waits(this), acks, deadlineMs, header.lastOffsetDelta() + 1, verdict);
+                writes.waits(this), acks, deadlineMs, batch.header().lastOffsetDelta() + 1, verdict);
     }
 
     /** Returns the reason why this broker takes no such batch now, or NONE. */

@@ -4,6 +4,7 @@ import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
 
 /** One batch as a client sent it, without final offsets. Its bytes stay valid until {@link #release}. */
 public interface ClientBatch {
@@ -16,6 +17,11 @@ public interface ClientBatch {
      * if the batch must not be appended.
      */
     ByteBuffer validated(TopicSettings settings, long baseOffset, int leaderEpoch);
+
+    /** Returns the threads that must run {@link #validated}; null if it is quick enough for the loop. */
+    default Executor slowValidation(TopicSettings settings) {
+        return null;
+    }
 
     /**
      * Tells a duplicate the time with which the broker has stamped the stored batch, ms since 1970 (R5.31). Only called

@@ -60,17 +60,21 @@ final class CallAllowance implements Allowance {
         try {
             handler.handle(call);
         } finally {
-            if (settled) {
-                workEnds(time == null ? UNTIMED : handlingSince);
-            } else {
-                chargeTime();
-            }
-            handling = null;
+            handled();
         }
     }
 
+    private synchronized void handled() {
+        if (settled) {
+            workEnds(time == null ? UNTIMED : handlingSince);
+        } else {
+            chargeTime();
+        }
+        handling = null;
+    }
+
     @Override
-    public boolean takeFetched(int bytes) {
+    public synchronized boolean takeFetched(int bytes) {
         chargeTime();
         long now = now();
         if (cause != null && now < throttledUntil) {
@@ -87,7 +91,7 @@ final class CallAllowance implements Allowance {
     }
 
     @Override
-    public boolean takePartitions(long partitions) {
+    public synchronized boolean takePartitions(long partitions) {
         if (volume == null || partitions == 0) {
             return true;
         } else if (call.header().apiKey() == ApiKeys.METADATA) {
@@ -123,7 +127,7 @@ final class CallAllowance implements Allowance {
     }
 
     @Override
-    public AbstractResponse settle(AbstractResponse response) {
+    public synchronized AbstractResponse settle(AbstractResponse response) {
         chargeTime();
         settled = true;
         if (cause == null) {

@@ -23,7 +23,15 @@ public final class FetchSession {
      * @param topicId zero if the reader names the topic by name
      * @param topic empty if the reader names the topic by id
      */
-    public record Name(TopicId topicId, String topic, int partition) {
+    public record Name(TopicId topicId, String topic, int partition) implements Comparable<Name> {
+        /** Keeps hash tables fast when a client chooses names that collide (X22). */
+        @Override
+        public int compareTo(Name other) {
+            int byId = topicId.compareTo(other.topicId);
+            int byTopic = byId != 0 ? byId : topic.compareTo(other.topic);
+            return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
+        }
+
         /** Written by hand for the reason given at {@link TopicId}. */
         @Override
         public boolean equals(Object other) {

@@ -351,9 +351,14 @@ public final class Coordinator {
         table.activeRows().forEach(row -> each.accept(row.record()));
     }
 
-    /** Passes the last record of each transactional id to {@code each}. */
-    public void forEach(Consumer<StateRecord> each) {
-        table.forEach(each);
+    /** {@link RestingIds#list}. An id that is used meanwhile is among the {@link #usedIds} afterwards. */
+    public int restingIds(int from, int limit, List<StateRecord> records) {
+        return table.resting().list(from, limit, records);
+    }
+
+    /** Returns the last record of each transactional id that does not rest. */
+    public List<StateRecord> usedIds() {
+        return table.used();
     }
 
     /** Returns the partitions that an ending transaction waits for; none until its Prepare record is replicated. */

@@ -1,7 +1,6 @@
 package io.tidemark.broker.transaction;
 
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Holds the loaded transactional ids that have no open or ending transaction, until they are used or expire (T2.23).
@@ -21,7 +20,9 @@ public interface RestingIds {
         }
 
         @Override
-        public void forEach(Consumer<StateRecord> each) {}
+        public int list(int from, int limit, List<StateRecord> records) {
+            return -1;
+        }
     };
 
     /** Removes an id and returns its last record; null if the id is not here. */
@@ -30,6 +31,11 @@ public interface RestingIds {
     /** Removes and returns at most {@code limit} ids whose last record was written at or before this wall time. */
     List<String> takeUnchangedSince(long wallMs, int limit);
 
-    /** Passes the last record of each id to {@code each}. */
-    void forEach(Consumer<StateRecord> each);
+    /**
+     * Adds the last records of the ids to {@code records}, until that has {@code limit} of them.
+     *
+     * @param from 0, or the result of the call before
+     * @return the position of the next id; negative after the last
+     */
+    int list(int from, int limit, List<StateRecord> records);
 }

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /** Holds the transactional ids of one coordinator with their deadlines. Times are monotonic milliseconds (T2.19). */
 final class TransactionTable {
@@ -70,9 +69,14 @@ final class TransactionTable {
         return activeByProducer.values();
     }
 
-    void forEach(Consumer<StateRecord> each) {
-        byId.values().forEach(row -> each.accept(row.record));
-        resting.forEach(each);
+    RestingIds resting() {
+        return resting;
+    }
+
+    List<StateRecord> used() {
+        List<StateRecord> records = new ArrayList<>(byId.size());
+        byId.values().forEach(row -> records.add(row.record));
+        return records;
     }
 
     /** Applies a record that is not a tombstone, whether it is new or loaded. */

@@ -256,6 +256,12 @@ public final class WorkOrder {
         onceFlushed(elsewhere(work, then));
     }
 
+    /** Like {@link #pause}, on one of these threads, for work that touches no file and so waits for no flush. */
+    public void compute(Executor threads, Blocking work, Next then) {
+        hold();
+        beside(threads, work, problem -> resume(problem, then));
+    }
+
     /** Pauses the partition until a task of {@link #elsewhere} is done. The caller must start one. */
     public void hold() {
         paused = true;

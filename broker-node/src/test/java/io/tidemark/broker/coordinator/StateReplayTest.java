@@ -74,7 +74,9 @@ class StateReplayTest {
 
     private List<StateRecord> replayed() {
         List<StateRecord> records = new ArrayList<>();
-        replay.ids().forEach(records::add);
+        for (int next = 0; next >= 0; ) {
+            next = replay.ids().list(next, records.size() + 2, records);
+        }
         return records;
     }
 
@@ -161,10 +163,10 @@ class StateReplayTest {
         Coordinator coordinator = load(1, new StateRecord(0, "open", OPEN), new StateRecord(1, "idle", IDLE));
 
         assertThat(idsOf(coordinator::forEachActive)).containsExactly("open");
-        assertThat(idsOf(coordinator::forEach)).containsExactlyInAnyOrder("open", "idle");
+        assertThat(idsOf(each -> all(coordinator).forEach(each))).containsExactlyInAnyOrder("open", "idle");
         assertThat(coordinator.transaction("idle")).isEqualTo(IDLE);
         assertThat(coordinator.transaction("other")).isNull();
-        assertThat(idsOf(coordinator::forEach)).containsExactlyInAnyOrder("open", "idle");
+        assertThat(idsOf(each -> all(coordinator).forEach(each))).containsExactlyInAnyOrder("open", "idle");
     }
 
     /** T2.18, T2.19: the time before the load counts by the wall clock, and the time after it does not. */
@@ -215,5 +217,11 @@ class StateReplayTest {
     void t2_22_unknownValueStopsTheReplay() {
         assertThatThrownBy(() -> replay.replay(foreign(new byte[] {0, 0, 0, 1, 'x'}, new byte[] {0, 2}), 0))
                 .hasMessageContaining("unknown version 2");
+    }
+
+    private static List<StateRecord> all(Coordinator coordinator) {
+        List<StateRecord> records = new ArrayList<>(coordinator.usedIds());
+        coordinator.restingIds(0, Integer.MAX_VALUE, records);
+        return records;
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.coordinator.CoordinatorHost;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.transaction.StateRecord;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
@@ -35,7 +36,10 @@ final class TransactionsAtRest {
             for (CoordinatorHost host : process.coordinators()) {
                 if (host.unavailable() == ErrorCode.NONE) {
                     coordinators++;
-                    host.coordinator().forEach(record -> {
+                    List<StateRecord> records =
+                            new ArrayList<>(host.coordinator().usedIds());
+                    host.coordinator().restingIds(0, Integer.MAX_VALUE, records);
+                    records.forEach(record -> {
                         if (idsExpire || !record.transaction().state().idle()) {
                             found.add("a coordinator has " + record);
                         }

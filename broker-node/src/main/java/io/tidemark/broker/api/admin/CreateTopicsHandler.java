@@ -3,6 +3,7 @@ package io.tidemark.broker.api.admin;
 import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.api.HashedRows;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResultCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
@@ -182,7 +184,8 @@ final class CreateTopicsHandler implements ApiHandler {
 
     private CreateTopicsResponse response(
             List<TopicChange.Outcome> outcomes, Map<String, Map<String, String>> configs, Rights rights) {
-        CreateTopicsResponseData response = new CreateTopicsResponseData();
+        CreateTopicsResponseData response = new CreateTopicsResponseData()
+                .setTopics(new CreatableTopicResultCollection(HashedRows.roomFor(outcomes.size())));
         for (TopicChange.Outcome outcome : outcomes) {
             CreatableTopicResult result = new CreatableTopicResult()
                     .setName(outcome.name())

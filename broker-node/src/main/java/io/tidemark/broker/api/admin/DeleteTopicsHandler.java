@@ -3,6 +3,7 @@ package io.tidemark.broker.api.admin;
 import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.api.HashedRows;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResultCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.requests.DeleteTopicsResponse;
@@ -127,7 +129,8 @@ final class DeleteTopicsHandler implements ApiHandler {
     }
 
     private static DeleteTopicsResponse response(List<TopicChange.Outcome> outcomes, short version) {
-        DeleteTopicsResponseData response = new DeleteTopicsResponseData();
+        DeleteTopicsResponseData response = new DeleteTopicsResponseData()
+                .setResponses(new DeletableTopicResultCollection(HashedRows.roomFor(outcomes.size())));
         for (TopicChange.Outcome outcome : outcomes) {
             boolean nameless = outcome.name().isEmpty() && version >= FIRST_WITH_TOPIC_IDS;
             response.responses()

@@ -30,6 +30,9 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
  * cluster-wide default.
  */
 final class DescribeConfigsHandler implements ApiHandler {
+    /** Enough for all keys of 10,000 topics. A few bytes of a request ask for many values, which could fill the heap. */
+    private static final int MOST_VALUES = 400_000;
+
     private final Supplier<ClusterImage> image;
     private final int brokerId;
     private final BrokerConfigs brokerConfigs;
@@ -54,11 +57,19 @@ final class DescribeConfigsHandler implements ApiHandler {
         DescribeConfigsRequestData request = ((DescribeConfigsRequest) call.body()).data();
         ClusterImage now = image.get();
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
+        int values = 0;
         for (DescribeConfigsResource resource : request.resources()) {
             Errors refusal = ConfigAccess.refusal(
                     call.rights(), AclOperation.DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName());
-            DescribeConfigsResult result =
-                    refusal == Errors.NONE ? describe(resource, request, now) : failed(refusal, refusal.message());
+            DescribeConfigsResult result;
+            if (refusal != Errors.NONE) {
+                result = failed(refusal, refusal.message());
+            } else if (values >= MOST_VALUES) {
+                result = failed(Errors.INVALID_REQUEST, "the response is full; describe fewer resources at a time");
+            } else {
+                result = describe(resource, request, now);
+                values += result.configs().size();
+            }
             response.results()
                     .add(result.setResourceType(resource.resourceType()).setResourceName(resource.resourceName()));
         }

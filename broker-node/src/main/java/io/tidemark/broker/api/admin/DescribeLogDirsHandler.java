@@ -50,8 +50,7 @@ public final class DescribeLogDirsHandler implements ApiHandler {
     public void handle(Call call) {
         Predicate<LogName> asked = asked(((DescribeLogDirsRequest) call.body()).data());
         Map<LogName, DescribeLogDirsPartition> found = new TreeMap<>();
-        Gather gather = new Gather(
-                partitions.loop(call.loopIndex()), () -> blocking.execute(() -> call.respond(response(found))));
+        Gather gather = Gather.of(partitions, call, () -> blocking.execute(() -> call.respond(response(found))));
         for (PartitionLoop loop : partitions.loops()) {
             gather.oneMore();
             loop.execute(() -> {

@@ -3,6 +3,7 @@ package io.tidemark.broker.api.admin;
 import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.api.HashedRows;
 import io.tidemark.broker.api.Permissions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.metadata.ClusterImage;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Cursor;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopicCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
@@ -74,7 +76,8 @@ final class DescribeTopicPartitionsHandler implements ApiHandler {
             int limit,
             boolean all,
             Rights rights) {
-        DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
+        DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData()
+                .setTopics(new DescribeTopicPartitionsResponseTopicCollection(HashedRows.roomFor(names.size())));
         int left = limit;
         for (String name : names) {
             if (all && !rights.has(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {

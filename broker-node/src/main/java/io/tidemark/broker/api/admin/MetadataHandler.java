@@ -3,6 +3,7 @@ package io.tidemark.broker.api.admin;
 import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.api.HashedRows;
 import io.tidemark.broker.api.Permissions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.metadata.BrokerState;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
@@ -59,8 +61,13 @@ final class MetadataHandler implements ApiHandler {
         ClusterView view = new ClusterView(image.get(), call.listenerName(), brokerId);
         short version = request.version();
         Rights rights = call.rights();
-        MetadataResponseData response =
-                new MetadataResponseData().setClusterId(clusterId).setControllerId(view.controllerId());
+        int topics = request.isAllTopics()
+                ? view.image().topics().size()
+                : request.data().topics().size();
+        MetadataResponseData response = new MetadataResponseData()
+                .setTopics(new MetadataResponseTopicCollection(HashedRows.roomFor(topics)))
+                .setClusterId(clusterId)
+                .setControllerId(view.controllerId());
         for (BrokerState broker : view.aliveBrokers()) {
             response.brokers().add(broker(broker, view.endpoint(broker)));
         }

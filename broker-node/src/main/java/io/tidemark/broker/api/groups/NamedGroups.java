@@ -4,6 +4,7 @@ import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.Permissions;
 import io.tidemark.broker.net.Call;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -102,7 +103,7 @@ final class NamedGroups {
         answer(
                 call,
                 AclOperation.DELETE,
-                request.data().groupsNames().stream().distinct().toList(),
+                request.data().groupsNames(),
                 ids -> (coordinator, context) -> coordinator
                         .deleteGroups(context, ids, BufferSupplier.NO_CACHING)
                         // An element can be in one of Kafka's collections only.
@@ -115,7 +116,7 @@ final class NamedGroups {
     }
 
     /**
-     * Responds with one row for each group.
+     * Responds with one row for each group, however often it is named.
      *
      * @param question returns the request to the coordinator about the allowed groups
      * @param error returns the row of a group that has an error
@@ -129,7 +130,7 @@ final class NamedGroups {
             Function<List<R>, AbstractResponse> response) {
         List<String> allowed = new ArrayList<>();
         List<R> rows = new ArrayList<>();
-        for (String id : ids) {
+        for (String id : new LinkedHashSet<>(ids)) {
             if (call.rights().may(operation, ResourceType.GROUP, id)) {
                 allowed.add(id);
             } else {

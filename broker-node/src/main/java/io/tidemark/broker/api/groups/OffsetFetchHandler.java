@@ -6,7 +6,9 @@ import io.tidemark.broker.net.Call;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
@@ -42,12 +44,16 @@ final class OffsetFetchHandler implements ApiHandler {
         OffsetFetchRequest request = (OffsetFetchRequest) call.body();
         boolean byId = OffsetFetchRequest.useTopicIds(request.version());
         List<CompletableFuture<OffsetFetchResponseGroup>> groups = new ArrayList<>();
+        Set<String> whole = new HashSet<>();
         for (OffsetFetchRequestGroup group : request.groups()) {
             if (!call.rights().may(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
                 groups.add(CompletableFuture.completedFuture(
                         OffsetFetchResponse.groupError(group, Errors.GROUP_AUTHORIZATION_FAILED, request.version())));
             } else if (OffsetFetchRequest.requestAllOffsets(group)) {
-                groups.add(fetchAll(call, group, request.requireStable()));
+                // Once each: a short request must not ask for all offsets of a group a million times.
+                if (whole.add(group.groupId())) {
+                    groups.add(fetchAll(call, group, request.requireStable()));
+                }
             } else {
                 groups.add(fetch(call, group, byId, request.requireStable()));
             }

@@ -2,7 +2,7 @@ package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.Gather;
-import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.api.HashedRows;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.PartitionId;
@@ -19,6 +19,7 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTop
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResultCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.common.requests.DeleteRecordsResponse;
@@ -39,10 +40,10 @@ public final class DeleteRecordsHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         DeleteRecordsRequestData request = ((DeleteRecordsRequest) call.body()).data();
-        PartitionLoop home = partitions.loop(call.loopIndex());
-        home.refreshTime();
-        DeleteRecordsResponseData response = new DeleteRecordsResponseData();
-        Gather gather = new Gather(home, () -> call.respond(new DeleteRecordsResponse(response)));
+        DeleteRecordsResponseData response = new DeleteRecordsResponseData()
+                .setTopics(new DeleteRecordsTopicResultCollection(
+                        HashedRows.roomFor(request.topics().size())));
+        Gather gather = Gather.of(partitions, call, () -> call.respond(new DeleteRecordsResponse(response)));
         PartitionRows partitionRows = new PartitionRows(partitions, gather);
         ClusterImage now = image.get();
         Set<PartitionId> seen = new HashSet<>();

@@ -5,10 +5,13 @@ import io.tidemark.broker.api.Gather;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
@@ -37,16 +40,19 @@ final class DescribeProducersHandler implements ApiHandler {
     public void handle(Call call) {
         DescribeProducersRequestData request = ((DescribeProducersRequest) call.body()).data();
         DescribeProducersResponseData response = new DescribeProducersResponseData();
-        Gather gather = new Gather(
-                partitions.loop(call.loopIndex()), () -> call.respond(new DescribeProducersResponse(response)));
+        Gather gather = Gather.of(partitions, call, () -> call.respond(new DescribeProducersResponse(response)));
         PartitionRows partitionRows = new PartitionRows(partitions, gather);
         ClusterImage now = image.get();
+        Set<PartitionId> seen = new HashSet<>();
         for (DescribeProducersRequestData.TopicRequest asked : request.topics()) {
             boolean allowed = call.rights().may(AclOperation.READ, ResourceType.TOPIC, asked.name());
             TopicState topic = allowed ? now.topic(asked.name()) : null;
             TopicResponse rows = new TopicResponse().setName(asked.name());
             response.topics().add(rows);
             for (int partition : asked.partitionIndexes()) {
+                if (topic != null && !seen.add(TopicLookup.partition(topic, partition))) {
+                    continue; // a short request must not ask for the same producers a million times
+                }
                 PartitionResponse row = new PartitionResponse().setPartitionIndex(partition);
                 rows.partitions().add(row);
                 if (topic == null) {

@@ -2,7 +2,7 @@ package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.Gather;
-import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.api.HashedRows;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.PartitionHost;
@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResultCollection;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 import org.apache.kafka.common.resource.ResourceType;
@@ -30,10 +31,10 @@ public final class EpochEndHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         OffsetsForLeaderEpochRequest request = (OffsetsForLeaderEpochRequest) call.body();
-        PartitionLoop home = partitions.loop(call.loopIndex());
-        home.refreshTime();
-        OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
-        Gather gather = new Gather(home, () -> call.respond(new OffsetsForLeaderEpochResponse(response)));
+        OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData()
+                .setTopics(new OffsetForLeaderTopicResultCollection(
+                        HashedRows.roomFor(request.data().topics().size())));
+        Gather gather = Gather.of(partitions, call, () -> call.respond(new OffsetsForLeaderEpochResponse(response)));
         PartitionRows partitionRows = new PartitionRows(partitions, gather);
         ClusterImage current = image.get();
         boolean foreign = ReplicaIds.isForeign(call, request.replicaId());

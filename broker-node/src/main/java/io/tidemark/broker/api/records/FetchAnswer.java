@@ -9,10 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -128,7 +128,7 @@ final class FetchAnswer {
 
     /** Creates the response, once, and records in the session what its reader learns from it. */
     FetchResponse take(FetchSession session) {
-        LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> response = new LinkedHashMap<>();
+        FetchResponseData response = new FetchResponseData().setSessionId(session.id());
         for (Map.Entry<FetchSession.Partition, FetchResponseData.PartitionData> entry : rows.entrySet()) {
             FetchSession.Partition partition = entry.getKey();
             FetchResponseData.PartitionData row = entry.getValue();
@@ -149,14 +149,22 @@ final class FetchAnswer {
             } else {
                 partition.sent(row.highWatermark(), row.lastStableOffset(), row.logStartOffset());
             }
-            FetchSession.Name name = partition.name;
-            response.put(
-                    new TopicIdPartition(
-                            ClusterView.uuid(name.topicId()), new TopicPartition(name.topic(), name.partition())),
-                    row);
+            addRow(response.responses(), partition.name, row);
         }
         rows.clear();
-        return FetchResponse.of(Errors.NONE, 0, session.id(), response, List.of());
+        return FetchResponse.of(response);
+    }
+
+    /** Kafka's own builder takes a hash table, which would need quadratic time for names that collide (X22). */
+    private static void addRow(
+            List<FetchableTopicResponse> topics, FetchSession.Name name, FetchResponseData.PartitionData row) {
+        Uuid id = ClusterView.uuid(name.topicId());
+        FetchableTopicResponse last = topics.isEmpty() ? null : topics.get(topics.size() - 1);
+        if (last == null || !last.topicId().equals(id) || !last.topic().equals(name.topic())) {
+            last = new FetchableTopicResponse().setTopicId(id).setTopic(name.topic());
+            topics.add(last);
+        }
+        last.partitions().add(row.setPartitionIndex(name.partition()));
     }
 
     /**

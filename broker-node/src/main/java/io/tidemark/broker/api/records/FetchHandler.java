@@ -128,6 +128,16 @@ public final class FetchHandler implements ApiHandler {
         if (resolved.replaced() != null) {
             close(own, resolved.replaced());
         }
+        FetchSession session = resolved.session();
+        if (resolved.outcome() == FetchSessions.Outcome.CONTINUED
+                && !follower
+                && LoopBoundHandler.tooMany(session.size(), current)) {
+            // X21: every fetch looks again at the rows of its session that name nothing.
+            own.sessions.close(session);
+            close(own, session);
+            call.respond(failed(Errors.FETCH_SESSION_ID_NOT_FOUND));
+            return;
+        }
         switch (resolved.outcome()) {
             case ID_NOT_FOUND -> call.respond(failed(Errors.FETCH_SESSION_ID_NOT_FOUND));
             case INVALID_EPOCH -> call.respond(failed(Errors.INVALID_FETCH_SESSION_EPOCH));

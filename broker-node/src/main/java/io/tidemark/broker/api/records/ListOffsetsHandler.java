@@ -3,7 +3,6 @@ package io.tidemark.broker.api.records;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.Gather;
 import io.tidemark.broker.log.TimestampLookup;
-import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.PartitionHost;
@@ -39,10 +38,8 @@ public final class ListOffsetsHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         ListOffsetsRequest request = (ListOffsetsRequest) call.body();
-        PartitionLoop home = partitions.loop(call.loopIndex());
-        home.refreshTime();
         ListOffsetsResponseData response = new ListOffsetsResponseData();
-        Gather gather = new Gather(home, () -> call.respond(new ListOffsetsResponse(response)));
+        Gather gather = Gather.of(partitions, call, () -> call.respond(new ListOffsetsResponse(response)));
         PartitionRows partitionRows = new PartitionRows(partitions, gather);
         ClusterImage current = image.get();
         boolean foreign = ReplicaIds.isForeign(call, request.replicaId());

@@ -42,6 +42,9 @@ public final class ProduceHandler implements ApiHandler {
     /** From this version on clients leave it to the leader to add the partition to their transaction (T3.3). */
     private static final short NEW_CLIENT_VERSION = 12;
 
+    /** A batch may have a million invalid records, and the response is encoded on the event loop. */
+    private static final int MOST_RECORD_ERRORS = 1_000;
+
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
 
@@ -169,6 +172,25 @@ public final class ProduceHandler implements ApiHandler {
         });
     }
 
+    /** Kafka keeps these rows in a hash table, which would need quadratic time for names that collide (X22). */
+    private static final class TopicRow extends ProduceResponseData.TopicProduceResponse {
+        private final int number;
+
+        private TopicRow(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public int hashCode() {
+            return number * 0x9E3779B1; // neighbours in the table would be slow too
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return this == other;
+        }
+    }
+
     /** One request, until the outcome of all its batches is known. Used on the connection's loop only. */
     private static final class Pending {
         private final Call call;
@@ -176,6 +198,8 @@ public final class ProduceHandler implements ApiHandler {
         private final Gather gather;
         private final Supplier<ClusterImage> image;
         private boolean misdirected;
+        /** Other loops add to it too. It is an estimate, so a lost update does no harm. */
+        private long validationNanos;
 
         private Pending(Call call, PartitionLoop home, Supplier<ClusterImage> image) {
             this.call = call;
@@ -188,7 +212,8 @@ public final class ProduceHandler implements ApiHandler {
         }
 
         private ProduceResponseData.TopicProduceResponse topic(ProduceRequestData.TopicProduceData topicData) {
-            ProduceResponseData.TopicProduceResponse topic = new ProduceResponseData.TopicProduceResponse()
+            ProduceResponseData.TopicProduceResponse topic = new TopicRow(
+                            response.responses().size())
                     .setName(topicData.name())
                     .setTopicId(topicData.topicId());
             response.responses().add(topic);
@@ -222,6 +247,12 @@ public final class ProduceHandler implements ApiHandler {
             }
 
             @Override
+            public long validatedFor(long nanos) {
+                validationNanos += nanos;
+                return validationNanos;
+            }
+
+            @Override
             public void known(
                     ErrorCode error,
                     long base,
@@ -248,7 +279,8 @@ public final class ProduceHandler implements ApiHandler {
         private void explain(ProduceResponseData.PartitionProduceResponse row, RuntimeException cause) {
             if (cause instanceof RecordValidationException invalid) {
                 List<ProduceResponseData.BatchIndexAndErrorMessage> errors = new ArrayList<>();
-                invalid.recordErrors()
+                invalid.recordErrors().stream()
+                        .limit(MOST_RECORD_ERRORS)
                         .forEach(error -> errors.add(new ProduceResponseData.BatchIndexAndErrorMessage()
                                 .setBatchIndex(error.batchIndex)
                                 .setBatchIndexErrorMessage(error.message)));

@@ -8,6 +8,7 @@ import io.tidemark.broker.partition.ClientBatch;
 import io.tidemark.config.CompressionLevels;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -44,6 +45,13 @@ final class ProducedBatch implements ClientBatch {
     /** Limit of the decompressed records of a batch, unless the topic allows even larger batches. */
     private static final long MAX_UNPACKED_BYTES = 64L << 20;
 
+    // X22: the most that an event loop validates. The limit on decompressed bytes applies to what the structure of a
+    // batch proves, which for gzip is a thousand times its size: a full batch of Kafka's default producer stays below.
+    private static final int QUICK_RECORDS = 50_000;
+    private static final long QUICK_UNPACKED_BYTES = 20L << 20;
+    private static final long QUICK_REBUILT_BYTES = 256 << 10;
+    private static final long QUICK_REQUEST_NANOS = 15_000_000;
+
     private static final ThreadLocal<BufferSupplier> BUFFERS = ThreadLocal.withInitial(BufferSupplier::create);
 
     /** Receives the outcome of the batch. */
@@ -56,6 +64,11 @@ final class ProducedBatch implements ClientBatch {
                 long logAppendTimeMs,
                 String message,
                 RuntimeException cause);
+
+        /** Adds to the time spent on the validation of the request's batches, and returns the sum. */
+        default long validatedFor(long nanos) {
+            return 0;
+        }
     }
 
     private final TopicPartition name;
@@ -122,6 +135,30 @@ final class ProducedBatch implements ClientBatch {
     }
 
     @Override
+    public Executor slowValidation(TopicSettings settings) {
+        return isSlow(settings) ? call.slowValidation() : null;
+    }
+
+    private boolean isSlow(TopicSettings settings) {
+        if (header.count() > QUICK_RECORDS || outcome.validatedFor(0) > QUICK_REQUEST_NANOS) {
+            return true;
+        }
+        boolean kept = settings.compression().equals("producer");
+        if (kept && (header.attributes() & RecordCursor.CODEC_BITS) == CompressionType.NONE.id) {
+            return false;
+        }
+        try {
+            CompressionType source = compression();
+            boolean rebuilt = !kept && target(settings, source).type() != source;
+            long limit = rebuilt ? QUICK_REBUILT_BYTES : QUICK_UNPACKED_BYTES;
+            ByteBuffer packed = records.buffer();
+            return InflationGuard.bound(packed.position(packed.position() + BatchHeader.SIZE), source, limit) > limit;
+        } catch (InvalidRecordException e) {
+            return false; // The validation fails as quickly.
+        }
+    }
+
+    @Override
     public ByteBuffer validated(TopicSettings settings, long baseOffset, int leaderEpoch) {
         try {
             check(settings);
@@ -132,46 +169,54 @@ final class ProducedBatch implements ClientBatch {
                 BatchHeader.assign(batch, batch.position(), baseOffset, leaderEpoch);
                 return batch;
             }
-            int maxBytes = settings.log().maxMessageBytes();
-            if (source != CompressionType.NONE) {
-                ByteBuffer packed = records.buffer();
-                packed.position(packed.position() + BatchHeader.SIZE);
-                long limit = target.type() == CompressionType.NONE ? maxBytes : Math.max(MAX_UNPACKED_BYTES, maxBytes);
-                if (!InflationGuard.fits(
-                        packed, source, header.count(), limit, target.type() != source, BUFFERS.get())) {
-                    throw tooLarge(
-                            "The records of a batch for " + name + " decompress to more than " + limit + " bytes");
-                }
+            long began = System.nanoTime();
+            try {
+                return validatedByKafka(settings, source, target, baseOffset, leaderEpoch);
+            } finally {
+                outcome.validatedFor(System.nanoTime() - began);
             }
-            LogValidator.ValidationResult result = new LogValidator(
-                            records,
-                            name,
-                            Time.SYSTEM,
-                            source,
-                            target,
-                            settings.compacted(),
-                            RecordBatch.MAGIC_VALUE_V2,
-                            settings.logAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
-                            settings.timestampBeforeMaxMs(),
-                            settings.timestampAfterMaxMs(),
-                            leaderEpoch,
-                            AppendOrigin.CLIENT,
-                            settings.maxUnpackedBytes())
-                    .validateMessagesAndAssignOffsets(
-                            PrimitiveRef.ofLong(baseOffset), ValidationCounts.OF_PROCESS, BUFFERS.get());
-            ByteBuffer stored = result.validatedRecords().buffer();
-            if (stored.remaining() > maxBytes) {
-                throw tooLarge("A batch for " + name + " has " + stored.remaining()
-                        + " bytes in the topic's compression.type, " + settings.compression() + "; at most " + maxBytes
-                        + " are allowed");
-            }
-            if (settings.logAppendTime()) {
-                logAppendTimeMs = result.logAppendTimeMs();
-            }
-            return stored;
         } catch (RuntimeException | Error e) {
             throw refused(e);
         }
+    }
+
+    private ByteBuffer validatedByKafka(
+            TopicSettings settings, CompressionType source, Compression target, long baseOffset, int leaderEpoch) {
+        int maxBytes = settings.log().maxMessageBytes();
+        if (source != CompressionType.NONE) {
+            ByteBuffer packed = records.buffer();
+            packed.position(packed.position() + BatchHeader.SIZE);
+            long limit = target.type() == CompressionType.NONE ? maxBytes : Math.max(MAX_UNPACKED_BYTES, maxBytes);
+            if (!InflationGuard.fits(packed, source, header.count(), limit, target.type() != source, BUFFERS.get())) {
+                throw tooLarge("The records of a batch for " + name + " decompress to more than " + limit + " bytes");
+            }
+        }
+        LogValidator.ValidationResult result = new LogValidator(
+                        records,
+                        name,
+                        Time.SYSTEM,
+                        source,
+                        target,
+                        settings.compacted(),
+                        RecordBatch.MAGIC_VALUE_V2,
+                        settings.logAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
+                        settings.timestampBeforeMaxMs(),
+                        settings.timestampAfterMaxMs(),
+                        leaderEpoch,
+                        AppendOrigin.CLIENT,
+                        settings.maxUnpackedBytes())
+                .validateMessagesAndAssignOffsets(
+                        PrimitiveRef.ofLong(baseOffset), ValidationCounts.OF_PROCESS, BUFFERS.get());
+        ByteBuffer stored = result.validatedRecords().buffer();
+        if (stored.remaining() > maxBytes) {
+            throw tooLarge("A batch for " + name + " has " + stored.remaining()
+                    + " bytes in the topic's compression.type, " + settings.compression() + "; at most " + maxBytes
+                    + " are allowed");
+        }
+        if (settings.logAppendTime()) {
+            logAppendTimeMs = result.logAppendTimeMs();
+        }
+        return stored;
     }
 
     private static RefusedException refused(Throwable failure) {

@@ -17,8 +17,9 @@ public final class RecordApis {
      */
     public static ApiDispatcher.Builder register(
             ApiDispatcher.Builder apis, Supplier<ClusterImage> image, Partitions partitions, FetchHandler fetches) {
-        return apis.register(ApiKeys.PRODUCE, new ProduceHandler(image, partitions))
-                .register(ApiKeys.FETCH, fetches)
+        return apis.register(
+                        ApiKeys.PRODUCE, new LoopBoundHandler(image, partitions, new ProduceHandler(image, partitions)))
+                .register(ApiKeys.FETCH, new LoopBoundHandler(image, partitions, fetches))
                 .register(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(image, partitions))
                 .register(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(image, partitions))
                 .register(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(image, partitions))

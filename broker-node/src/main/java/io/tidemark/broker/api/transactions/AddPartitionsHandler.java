@@ -7,7 +7,6 @@ import io.tidemark.broker.api.Gather;
 import io.tidemark.broker.coordinator.BrokerTags;
 import io.tidemark.broker.coordinator.TransactionContext;
 import io.tidemark.broker.coordinator.Transactions;
-import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.transaction.Answer;
 import io.tidemark.broker.transaction.Producer;
@@ -61,9 +60,8 @@ final class AddPartitionsHandler implements ApiHandler {
     public void handle(Call call) {
         AddPartitionsToTxnRequestData request = ((AddPartitionsToTxnRequest) call.body()).data();
         AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
-        PartitionLoop home = context.partitions().loop(call.loopIndex());
-        home.refreshTime();
-        Gather gather = new Gather(home, () -> call.respond(new AddPartitionsToTxnResponse(response)));
+        Gather gather =
+                Gather.of(context.partitions(), call, () -> call.respond(new AddPartitionsToTxnResponse(response)));
         if (call.body().version() < FROM_LEADERS_VERSION) {
             List<Row> rows = rows(
                     request.v3AndBelowTopics(),

@@ -33,8 +33,7 @@ final class DescribeTransactionsHandler implements ApiHandler {
     @Override
     public void handle(Call call) {
         DescribeTransactionsResponseData response = new DescribeTransactionsResponseData();
-        Gather gather = new Gather(
-                partitions.loop(call.loopIndex()), () -> call.respond(new DescribeTransactionsResponse(response)));
+        Gather gather = Gather.of(partitions, call, () -> call.respond(new DescribeTransactionsResponse(response)));
         // Once each: a short request must not ask for a large transaction a million times.
         for (String id : new LinkedHashSet<>(
                 ((DescribeTransactionsRequest) call.body()).data().transactionalIds())) {

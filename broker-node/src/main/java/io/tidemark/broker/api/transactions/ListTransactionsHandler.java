@@ -4,10 +4,10 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClientPatterns;
-import io.tidemark.broker.api.Gather;
 import io.tidemark.broker.coordinator.CoordinatorHost;
 import io.tidemark.broker.coordinator.TransactionContext;
 import io.tidemark.broker.coordinator.Transactions;
+import io.tidemark.broker.loop.OnLoops;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.transaction.StateRecord;
@@ -16,9 +16,12 @@ import io.tidemark.broker.transaction.TransactionState;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -29,7 +32,10 @@ import org.apache.kafka.common.requests.ListTransactionsRequest;
 import org.apache.kafka.common.requests.ListTransactionsResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Handles ListTransactions (T2.26): lists the transactional ids of all coordinators of this broker. */
+/**
+ * Handles ListTransactions (T2.26): lists the transactional ids of all coordinators of this broker. Runs on a worker,
+ * which takes the ids from the loops a few at a time, and checks rights and filters itself.
+ */
 final class ListTransactionsHandler implements ApiHandler {
     /** Kafka has two more states, which exist only in its memory. */
     private static final Set<String> STATES = Stream.concat(
@@ -38,6 +44,11 @@ final class ListTransactionsHandler implements ApiHandler {
             .collect(Collectors.toUnmodifiableSet());
 
     private static final int LONGEST_PATTERN = 1_000;
+    private static final int IDS_AT_A_TIME = 500;
+    private static final long PATIENCE_MS = 30_000;
+
+    /** @param next the position of the next slice; negative after the last */
+    private record Slice(ErrorCode error, List<StateRecord> records, int next) {}
 
     private final TransactionContext context;
     private final Transactions transactions;
@@ -63,48 +74,74 @@ final class ListTransactionsHandler implements ApiHandler {
                 record -> call.rights().has(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, record.id());
         // The right comes first, so that the time of a match tells nothing about a hidden id.
         Predicate<StateRecord> wanted = visible.and(filter(request, ids));
-        Gather gather = new Gather(context.partitions().loop(call.loopIndex()), () -> {
-            if (response.errorCode() != Errors.NONE.code()) {
-                response.transactionStates().clear();
-            }
-            call.respond(new ListTransactionsResponse(response));
-        });
-        for (PartitionLoop loop : context.partitions().loops()) {
-            gather.oneMore();
-            loop.execute(() -> gather.done(listOrRefuse(loop, wanted, response)));
-        }
-        gather.oneDone();
-    }
-
-    /** RE2/J's matcher recurses once for each optional part of a pattern, so a short one can overflow the stack. */
-    private Runnable listOrRefuse(
-            PartitionLoop loop, Predicate<StateRecord> wanted, ListTransactionsResponseData response) {
+        Errors error;
         try {
-            return list(loop, wanted, response);
+            error = list(wanted, response);
         } catch (StackOverflowError e) {
-            return () -> response.setErrorCode(Errors.INVALID_REGULAR_EXPRESSION.code());
+            // RE2/J's matcher recurses once for each optional part of a pattern, so a short one can overflow the stack.
+            error = Errors.INVALID_REGULAR_EXPRESSION;
         }
+        if (error != Errors.NONE) {
+            response.setErrorCode(error.code()).transactionStates().clear();
+        }
+        call.respond(new ListTransactionsResponse(response));
     }
 
-    /** Runs on the loop. Returns the task that adds the rows of that loop to the response. */
-    private Runnable list(PartitionLoop loop, Predicate<StateRecord> wanted, ListTransactionsResponseData response) {
-        List<ListTransactionsResponseData.TransactionState> rows = new ArrayList<>();
-        for (CoordinatorHost host : transactions.on(loop)) {
-            if (host.unavailable() == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
-                return () -> response.setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
-            } else if (host.unavailable() == ErrorCode.NONE) {
-                host.coordinator().forEach(record -> {
-                    if (wanted.test(record)) {
-                        rows.add(new ListTransactionsResponseData.TransactionState()
-                                .setTransactionalId(record.id())
-                                .setProducerId(record.transaction().producer().id())
-                                .setTransactionState(
-                                        record.transaction().state().kafkaName()));
-                    }
-                });
+    private Errors list(Predicate<StateRecord> wanted, ListTransactionsResponseData response) {
+        for (PartitionLoop loop : context.partitions().loops()) {
+            for (CoordinatorHost host : ask(loop, () -> List.copyOf(transactions.on(loop)))) {
+                if (list(loop, host, wanted, response) == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
+                    return Errors.COORDINATOR_LOAD_IN_PROGRESS;
+                }
             }
         }
-        return () -> response.transactionStates().addAll(rows);
+        return Errors.NONE;
+    }
+
+    /** Adds the ids of one coordinator, or returns the reason why it cannot be asked. */
+    private static ErrorCode list(
+            PartitionLoop loop,
+            CoordinatorHost host,
+            Predicate<StateRecord> wanted,
+            ListTransactionsResponseData response) {
+        Map<String, ListTransactionsResponseData.TransactionState> rows = new LinkedHashMap<>();
+        for (int next = 0; next >= 0; ) {
+            int from = next;
+            Slice slice = ask(loop, () -> slice(host, from));
+            if (slice.error() != ErrorCode.NONE) {
+                return slice.error();
+            }
+            for (StateRecord record : slice.records()) {
+                rows.compute(record.id(), (id, older) -> wanted.test(record) ? rowOf(record) : null);
+            }
+            next = slice.next();
+        }
+        response.transactionStates().addAll(rows.values());
+        return ErrorCode.NONE;
+    }
+
+    /** Runs on the loop. The last slice also has the ids in use, whose records replace those of earlier slices. */
+    private static Slice slice(CoordinatorHost host, int from) {
+        List<StateRecord> records = new ArrayList<>();
+        if (host.unavailable() != ErrorCode.NONE) {
+            return new Slice(host.unavailable(), records, -1);
+        }
+        int next = host.coordinator().restingIds(from, IDS_AT_A_TIME, records);
+        if (next < 0) {
+            records.addAll(host.coordinator().usedIds());
+        }
+        return new Slice(ErrorCode.NONE, records, next);
+    }
+
+    private static <T> T ask(PartitionLoop loop, Supplier<T> question) {
+        return OnLoops.ask(List.of(loop), same -> question.get(), PATIENCE_MS).get(0);
+    }
+
+    private static ListTransactionsResponseData.TransactionState rowOf(StateRecord record) {
+        return new ListTransactionsResponseData.TransactionState()
+                .setTransactionalId(record.id())
+                .setProducerId(record.transaction().producer().id())
+                .setTransactionState(record.transaction().state().kafkaName());
     }
 
     private Predicate<StateRecord> filter(ListTransactionsRequestData request, Pattern ids) {

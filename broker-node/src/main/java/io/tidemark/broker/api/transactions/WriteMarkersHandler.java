@@ -67,9 +67,8 @@ final class WriteMarkersHandler implements ApiHandler {
 
     private void write(Call call) {
         WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
-        PartitionLoop home = context.partitions().loop(call.loopIndex());
-        home.refreshTime();
-        Gather gather = new Gather(home, () -> call.respond(new WriteTxnMarkersResponse(response)));
+        Gather gather =
+                Gather.of(context.partitions(), call, () -> call.respond(new WriteTxnMarkersResponse(response)));
         boolean betweenBrokers = mayComeFromCoordinator(call);
         for (WritableTxnMarker asked : markersOf(call)) {
             WritableTxnMarkerResult result = new WritableTxnMarkerResult().setProducerId(asked.producerId());

@@ -1,0 +1,76 @@
+package io.tidemark.broker.api.records;
+
+import io.tidemark.broker.api.ApiHandler;
+import io.tidemark.broker.loop.OnLoops;
+import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.net.Call;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.TopicState;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.ProduceRequest;
+
+/**
+ * Guards the handlers of Produce and Fetch, which run only on an event loop. A request with so many rows that a worker
+ * has parsed it returns to its loop, unless it names far more partitions than the cluster has (X22).
+ */
+record LoopBoundHandler(Supplier<ClusterImage> image, Partitions partitions, ApiHandler handler) implements ApiHandler {
+    /** A client may still name partitions that were deleted, or already know some that this broker does not. */
+    private static final int SPARE_ROWS = 5_000;
+
+    @Override
+    public void handle(Call call) {
+        if (!call.onWorker()) {
+            handler.handle(call);
+        } else if (tooMany(rows(call.body()), image.get())) {
+            refuse(call);
+        } else {
+            // The worker waits, because the frame and the order of requests last only until it returns.
+            OnLoops.ask(List.of(partitions.loop(call.loopIndex())), loop -> {
+                handler.handle(call);
+                return true;
+            });
+        }
+    }
+
+    static boolean tooMany(long rows, ClusterImage cluster) {
+        long beyond = rows - SPARE_ROWS;
+        if (beyond <= 0) {
+            return false;
+        }
+        for (TopicState topic : cluster.topics().values()) {
+            beyond -= topic.partitions().size();
+        }
+        return beyond > 0;
+    }
+
+    /** The error makes clients refresh their metadata and retry. */
+    private static void refuse(Call call) {
+        AbstractResponse response = call.body().getErrorResponse(0, Errors.UNKNOWN_TOPIC_OR_PARTITION.exception());
+        if (response == null) {
+            call.closeConnection("produce with acks=0 names far more partitions than the cluster has");
+        } else {
+            call.respond(response);
+        }
+    }
+
+    private static long rows(AbstractRequest request) {
+        if (request instanceof ProduceRequest produce) {
+            return produce.data().topicData().stream()
+                    .mapToLong(topic -> Math.max(1, topic.partitionData().size()))
+                    .sum();
+        }
+        FetchRequest fetch = (FetchRequest) request;
+        return Math.max(
+                fetch.data().topics().stream()
+                        .mapToLong(topic -> Math.max(1, topic.partitions().size()))
+                        .sum(),
+                fetch.data().forgottenTopicsData().stream()
+                        .mapToLong(topic -> Math.max(1, topic.partitions().size()))
+                        .sum());
+    }
+}
