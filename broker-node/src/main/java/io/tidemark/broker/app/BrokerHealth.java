@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.records.FetchHandler;
+import io.tidemark.broker.disk.RealDisk;
 import io.tidemark.broker.health.BrokerMetrics;
 import io.tidemark.broker.health.CleanerMetrics;
 import io.tidemark.broker.health.ClockWatch;
@@ -14,9 +15,11 @@ import io.tidemark.broker.health.ProblemsPage;
 import io.tidemark.broker.health.RecoveryProgress;
 import io.tidemark.broker.health.ServerMetrics;
 import io.tidemark.broker.health.SessionWatch;
+import io.tidemark.broker.health.SetAsideReport;
 import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.health.WarningsPage;
 import io.tidemark.broker.health.WhyPage;
+import io.tidemark.broker.log.SetAsideRecords;
 import io.tidemark.broker.loop.MonoClock;
 import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.quorum.MetadataListener.IndexedEntry;
@@ -170,7 +173,11 @@ final class BrokerHealth {
                 brokerEpoch.getAsLong(),
                 metadata.behindMs(image.get().index(), MonoClock.SYSTEM.now().ms()));
         connections = connectionsByListener;
-        server.add(WhyPage.PATH, new WhyPage(config.nodeId(), image, partitions, departures, machine, coordinators));
+        SetAsideReport setAside = new SetAsideReport(new SetAsideRecords(RealDisk.readOnly(), config.directory()));
+        server.problems(setAside::problems);
+        server.add(
+                WhyPage.PATH,
+                new WhyPage(config.nodeId(), image, partitions, departures, machine, coordinators, setAside));
         server.add(NodeFacts.PATH, new NodePage(config.directory(), image, partitions));
         server.add(new BrokerMetrics(
                 partitions, fetches, METRICS_PATIENCE_MS, config.transactions().maxTimeoutMs()));

@@ -143,6 +143,16 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public void link(Path from, Path to) throws IOException {
+        try {
+            Files.createLink(to, from);
+        } catch (UnsupportedOperationException | FileSystemException e) {
+            // Not every file system has hard links. The copy reports any other fault.
+            copy(from, 0, to);
+        }
+    }
+
+    @Override
     public void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         syncDirectory(to.toAbsolutePath().getParent());

@@ -153,6 +153,11 @@ final class ExplanationText {
                 stands
                         + "the leader reported it to the controllers, so it can rise only after the next partition"
                         + " epoch";
+            case SECOND_REPLICA ->
+                stands
+                        + "the whole ISR was lost, so the leader waits for a second replica to compare their logs, for replica.lag.time.max.ms at most";
+            case LONGER_LOG ->
+                stands + "a replica has returned with a longer log, and leads as soon as its broker is unfenced";
             default -> stands + "held back by " + holders(leadership);
         };
     }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.health;
 
+import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.loop.OnLoops;
 import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.loop.Partitions;
@@ -35,6 +36,7 @@ public final class WhyPage implements Page {
     private final Departures departures;
     private final SlowMachine machine;
     private final CoordinatorWatch coordinators;
+    private final SetAsideReport setAside;
 
     /** @param departures as far as this broker has received the entries about them */
     public WhyPage(
@@ -43,7 +45,9 @@ public final class WhyPage implements Page {
             Partitions partitions,
             Departures departures,
             SlowMachine machine,
-            CoordinatorWatch coordinators) {
+            CoordinatorWatch coordinators,
+            SetAsideReport setAside) {
+        this.setAside = setAside;
         this.coordinators = coordinators;
         this.machine = machine;
         this.brokerId = brokerId;
@@ -80,9 +84,12 @@ public final class WhyPage implements Page {
             facts.put(
                     "coordinates",
                     coordinated.stream().map(CoordinatedTransaction::json).toList());
+            facts.put("setAside", setAside.json(new LogName(topic, partition)));
             return Answer.json(200, facts).with(ROLE, role);
         }
         StringBuilder text = new StringBuilder(words(name, state, standing, departures.in(cluster)));
+        setAside.words(new LogName(topic, partition))
+                .forEach(line -> text.append("  ").append(line).append('\n'));
         coordinated.forEach(
                 one -> text.append("  as coordinator: ").append(one.words()).append('\n'));
         return Answer.text(200, text.toString()).with(ROLE, role);

@@ -574,6 +574,10 @@ public final class DataDirectory implements AutoCloseable {
         return renamed;
     }
 
+    SetAsideRecords.Range keepRecords(LogName name, SegmentLog log, long offset) throws IOException {
+        return new SetAsideRecords(disk, root).keep(name, log, index, offset);
+    }
+
     public void deleteRemoved(Path renamed) throws IOException {
         Check.that(renamed.toString().endsWith(DELETED_SUFFIX), "only removed partitions are deleted: %s", renamed);
         disk.delete(renamed);

@@ -53,6 +53,23 @@ public interface Disk {
      */
     void put(Path path, byte[] content) throws IOException;
 
+    /** Writes the bytes of a file from {@code position} on to a new file, and syncs that. */
+    default void copy(Path from, long position, Path to) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
+        try (File source = open(from);
+                File target = create(to)) {
+            for (long done = 0; source.read(buffer.clear(), position + done) > 0; done += buffer.limit()) {
+                target.write(new ByteBuffer[] {buffer.flip()}, done);
+            }
+            target.sync();
+        }
+    }
+
+    /** Gives a file a second name, or copies it if the file system cannot do that. Not durable by itself. */
+    default void link(Path from, Path to) throws IOException {
+        copy(from, 0, to);
+    }
+
     /** Renames within one directory, durably. */
     void rename(Path from, Path to) throws IOException;
 

@@ -7,6 +7,8 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates and removes partition logs, one at a time for each name: the directory of a deleted topic must be gone before
@@ -16,6 +18,8 @@ import java.util.function.BiConsumer;
  * <p>May be called on any thread, except the methods marked "Blocking".
  */
 public final class LogStore {
+    private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
+
     private record Waiting(PartitionId id, Runnable granted) {}
 
     private final DataDirectory directory;
@@ -115,6 +119,17 @@ public final class LogStore {
         Path renamed = directory.removeLog(found);
         free(name);
         directory.deleteRemoved(renamed);
+    }
+
+    /** Blocking: keeps the records of a log from {@code offset} on, because they may be committed (B27). */
+    public void setAside(LogName name, SegmentLog log, long offset, String reason) throws IOException {
+        SetAsideRecords.Range range = directory.keepRecords(name, log, offset);
+        LOG.error(
+                "[{}] the leader lacks the {}, which may have been acknowledged: {}. They were set aside in {}; see docs/OPERATIONS.md",
+                name,
+                range.offsets(),
+                reason,
+                range.directory());
     }
 
     private void free(LogName name) {

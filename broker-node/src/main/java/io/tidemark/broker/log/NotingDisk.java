@@ -126,6 +126,16 @@ record NotingDisk(Disk disk, SyncNotes notes) implements Disk {
     }
 
     @Override
+    public void copy(Path from, long position, Path to) throws IOException {
+        disk.copy(from, position, to);
+    }
+
+    @Override
+    public void link(Path from, Path to) throws IOException {
+        disk.link(from, to);
+    }
+
+    @Override
     public void rename(Path from, Path to) throws IOException {
         disk.rename(from, to);
     }

@@ -319,6 +319,10 @@ public final class Turn implements WorkOrder.Owner {
             work.pause(() -> log.persistEpochs(persist.epochs()), () -> null);
         } else if (effect instanceof Effect.StoreCompleteFrom complete) {
             work.pause(() -> log.cleaned().completeFrom(log.logEndOffset(), complete.offset()), () -> null);
+        } else if (effect instanceof Effect.SetAside aside) {
+            work.pause(
+                    () -> loop.ports().logs().setAside(partition.name(), log, aside.offset(), aside.reason()),
+                    () -> null);
         } else if (effect instanceof Effect.Truncate cut) {
             truncate(log.cleaned().completeEnd(cut.offset()), () -> log.truncateTo(cut.offset()));
         } else if (effect instanceof Effect.TruncateFully cut) {

@@ -40,6 +40,14 @@ public sealed interface Effect {
         }
     }
 
+    /** Keep the records from {@code offset} on in files of their own, durably; a truncation follows (B27). */
+    record SetAside(long offset, String reason) implements Effect {
+        @Override
+        public boolean waits() {
+            return true;
+        }
+    }
+
     /** Truncate the log to {@code offset} or lower (G1.37), sync, and report {@link ReplicaEvent.LogTruncated}. */
     record Truncate(long offset, String reason) implements Effect {
         @Override

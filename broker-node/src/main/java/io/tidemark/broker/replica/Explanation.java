@@ -99,7 +99,11 @@ public record Explanation(
          */
         REPORTED,
         /** A follower that counts has not fetched further (R3.1, R3.2). */
-        FOLLOWER
+        FOLLOWER,
+        /** The whole ISR was lost, and the leader waits for a second replica although the min ISR is 1 (B26). */
+        SECOND_REPLICA,
+        /** A replica has returned with a longer log and is about to lead (B26). */
+        LONGER_LOG
     }
 
     /**
@@ -174,7 +178,7 @@ public record Explanation(
     public enum Change {
         EXPAND,
         SHRINK,
-        /** Asks for another leader (B25). */
+        /** Asks for another leader (B25, B26). */
         HAND_OVER,
         /** Reports an upper bound of the high watermark below the min ISR (B1). */
         REPORT,

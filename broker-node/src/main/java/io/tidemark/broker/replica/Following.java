@@ -13,7 +13,8 @@ import java.util.List;
  * <pre>
  *   (start)     --compacted log is incomplete--------&gt; Truncating (G1.37)
  *   Fetching    --answer with records----------------&gt; Fetching at the new end (R6.11, R6.15)
- *   Fetching    --answer diverges--------------------&gt; Truncating (R6.30)
+ *   Fetching    --answer diverges--------------------&gt; Truncating (R6.30, B27)
+ *   Fetching    --the same, this log should lead-----&gt; Fetching with a claim, once (B26)
  *   Fetching    --OFFSET_OUT_OF_RANGE----------------&gt; Asking (R6.35)
  *   Fetching    --any other error--------------------&gt; Delayed for a pause (R6.12)
  *   Truncating  --truncated and synced---------------&gt; Fetching at the new end, next round (R6.32)
@@ -63,6 +64,13 @@ final class Following {
      */
     private long askFrom = -1;
 
+    /** True once this replica has claimed to lead; it does so once in a leader epoch. */
+    private boolean claimed;
+    /** The claim that fetches make instead of naming the log end offset, with the leader's last epoch; null if none. */
+    private Claim claim;
+
+    private int claimEpoch;
+
     Following(ReplicaSettings settings, LogView log, Watchers watchers, PartitionState state) {
         this.settings = settings;
         this.log = log;
@@ -104,12 +112,12 @@ final class Following {
         if (phase != Phase.FETCHING || nowMs < delayedUntilMs || log.stagedEnd() != log.end()) {
             return null;
         }
-        return new FetchPosition(
-                state.leader(), state.leaderEpoch(), askedOffset(), log.epochs().latestEpoch(), log.storedStart());
+        int epoch = claim == null ? log.epochs().latestEpoch() : claimEpoch;
+        return new FetchPosition(state.leader(), state.leaderEpoch(), askedOffset(), epoch, log.storedStart());
     }
 
     private long askedOffset() {
-        return Math.max(log.end(), askFrom);
+        return claim == null ? Math.max(log.end(), askFrom) : claim.offset;
     }
 
     /** When a delayed fetch is due again; {@link Long#MAX_VALUE} if none is delayed. */
@@ -139,6 +147,7 @@ final class Following {
             case OFFSET_OUT_OF_RANGE -> {
                 phase = Phase.ASKING;
                 askFrom = -1;
+                claim = null;
                 effects.add(new Effect.AskLeaderOffsets(state.leaderEpoch()));
             }
             case UNKNOWN_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION ->
@@ -270,22 +279,23 @@ final class Following {
         return refusal != null ? refusal : ReadRules.allowed(fetch, log);
     }
 
-    /**
-     * R6.30: truncates to the last offset that both logs can share. If this log's epoch there is older than the one
-     * that the leader named, the next fetch compares again.
-     */
+    /** R6.30: truncates to the last offset that both logs can share, unless this replica first claims to lead (B26). */
     private void diverged(EpochAndOffset leader, Effects effects) {
-        EpochAndOffset ours = log.epochs().endOffsetFor(leader.epoch(), log.end());
-        long target;
-        if (ours.isUndefined()) {
-            target = Math.min(leader.offset(), log.end());
-        } else if (ours.epoch() == leader.epoch()) {
-            target = Math.min(Math.min(ours.offset(), leader.offset()), log.end());
-        } else {
-            target = Math.min(ours.offset(), log.end());
+        Divergence divergence = new Divergence(settings.self(), log, state);
+        if (!claimed) {
+            claim = divergence.claim(leader);
+            if (claim != null) {
+                claimed = true;
+                claimEpoch = leader.epoch();
+                effects.say(
+                        "has records that broker %d lacks after the loss of the whole ISR: its log ends epoch %d at offset %d, this log at %d",
+                        state.leader(), leader.epoch(), leader.offset(), log.end());
+                return;
+            }
         }
-        truncate(
-                Math.max(target, 0),
+        claim = null;
+        discard(
+                divergence.commonEnd(leader),
                 String.format(
                         "the log of broker %d ends epoch %d at offset %d; this log has the epochs %s and ends at"
                                 + " offset %d",
@@ -299,7 +309,7 @@ final class Following {
         }
         phase = Phase.FETCHING;
         if (offsets.latest() < log.end()) {
-            truncate(
+            discard(
                     offsets.latest(),
                     String.format(
                             "the log of broker %d ends at offset %d, this log at %d",
@@ -313,6 +323,15 @@ final class Following {
                             "the log of broker %d starts at offset %d, this log ends at %d",
                             state.leader(), offsets.earliest(), log.end())));
         }
+    }
+
+    /** B27: truncates records that the leader does not have, and keeps them first if they may be committed. */
+    private void discard(long target, String reason, Effects effects) {
+        String keep = new Divergence(settings.self(), log, state).reasonToKeep(target);
+        if (keep != null) {
+            effects.add(new Effect.SetAside(target, keep));
+        }
+        truncate(target, reason, effects);
     }
 
     private void truncate(long target, String reason, Effects effects) {
@@ -337,7 +356,7 @@ final class Following {
         return new Explanation.Followership(
                 state.leader(),
                 delayed ? Explanation.Activity.DELAYED : Explanation.Activity.valueOf(phase.name()),
-                askedOffset(),
+                Math.max(log.end(), askFrom),
                 delayed ? delayedUntilMs - nowMs : 0,
                 lastError,
                 toldMark,

@@ -163,6 +163,23 @@ final class IsrProposals {
         send(proposal, effects);
     }
 
+    /** B26: asks that a replica leads which has returned with records that this leader lacks. */
+    void proposeLongerLog(long nowMs, Effects effects) {
+        if (!leader.comparison().givesWay() || !(leader.isr() instanceof IsrState.Committed)) {
+            return;
+        }
+        QuorumCommand.IsrMember successor = leader.comparison().takeSuccessor();
+        if (successor == null) {
+            return;
+        }
+        String reason = "replica " + successor.brokerId() + " has returned with a longer log; the log of broker "
+                + leader.self() + " ended at offset " + leader.epochStart() + " when it was elected";
+        Proposal proposal = proposals.longerLog(successor, reason, nowMs);
+        leader.isr(new IsrState.GivingWay(leader.isr().isr(), successor.brokerId(), proposal));
+        effects.say("asks for another leader: %s", reason);
+        send(proposal, effects);
+    }
+
     /**
      * B7: this broker was late by {@code lateMs}, so fetches that members have sent may still be unread. A delay below
      * a tenth of the lag limit is ignored: the limit itself allows for it.

@@ -11,6 +11,7 @@ import java.util.List;
  *   Committed     --below min ISR, floor unknown-----&gt; Reporting       (B1, rule 4)
  *   Committed     --member is slow-------------------&gt; PendingShrink   (B24)
  *   Committed     --leader is slow-------------------&gt; HandingOver     (B25)
+ *   Committed     --replica has a longer log---------&gt; GivingWay       (B26)
  *   Pending*      --accepted and applied-------------&gt; Committed, new  (R2.31, B3)
  *   Pending*      --refused, every attempt answered--&gt; Committed, old  (R2.33, B9)
  *   PendingExpand --refused, an attempt is unknown---&gt; Cancelling      (B9, B19)
@@ -62,6 +63,9 @@ sealed interface IsrState {
 
     /** Asks the controllers to make another member the leader. This one leads as before until they have. */
     record HandingOver(List<Integer> isr, Proposal proposal) implements IsrState {}
+
+    /** Asks the controllers to make a replica with a longer log the leader. The high watermark stands meanwhile. */
+    record GivingWay(List<Integer> isr, int successor, Proposal proposal) implements IsrState {}
 
     /** Proposes the committed ISR unchanged, to report an upper bound of the high watermark. */
     record Reporting(List<Integer> isr, Proposal proposal) implements IsrState {}

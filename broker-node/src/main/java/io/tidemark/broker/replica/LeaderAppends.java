@@ -23,7 +23,7 @@ final class LeaderAppends {
     }
 
     /**
-     * R5.3, R5.10, R5.31, B6: refuses the request, or stages its batches and waits; a duplicate is not staged again.
+     * R5.3, R5.10, R5.31, B6, B26: refuses the request, or stages its batches and waits; a duplicate is not staged again.
      */
     void produce(ReplicaEvent.ProduceRequested request, long nowMs, Effects effects) {
         boolean all = request.acks() == -1;
@@ -33,6 +33,18 @@ final class LeaderAppends {
                     ErrorCode.NOT_ENOUGH_REPLICAS,
                     "ISR " + leader.isr().isr() + " is below the min ISR of "
                             + leader.partition().minIsr(),
+                    effects);
+        } else if (all && leader.comparison().waitsForSecond()) {
+            refuse(
+                    request.token(),
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    "the whole ISR was lost, and the leader waits for a second replica to compare their logs",
+                    effects);
+        } else if (leader.comparison().givesWay() && request.acks() != ReplicaEvent.ProduceRequested.ACKS_NOBODY) {
+            refuse(
+                    request.token(),
+                    ErrorCode.NOT_LEADER_OR_FOLLOWER,
+                    "a replica with a longer log is about to lead",
                     effects);
         } else if (!all && request.acks() != ReplicaEvent.ProduceRequested.ACKS_NOBODY && !lease.serves(nowMs)) {
             refuse(request.token(), ErrorCode.NOT_LEADER_OR_FOLLOWER, ClientLease.RAN_OUT, effects);

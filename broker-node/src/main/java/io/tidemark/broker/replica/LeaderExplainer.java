@@ -26,6 +26,11 @@ record LeaderExplainer(LeaderState leader, LeaderHighWatermark highWatermark, Re
     }
 
     private Explanation.Mark mark(long nowMs) {
+        if (leader.comparison().holdsMark()) {
+            Explanation.Hold hold =
+                    leader.comparison().givesWay() ? Explanation.Hold.LONGER_LOG : Explanation.Hold.SECOND_REPLICA;
+            return new Explanation.Mark(hold, nowMs - highWatermark.sinceMs(), List.of());
+        }
         if (leader.log().highWatermark() == leader.log().end()) {
             return new Explanation.Mark(Explanation.Hold.NOTHING, Explanation.NEVER_MS, List.of());
         }
@@ -121,7 +126,7 @@ record LeaderExplainer(LeaderState leader, LeaderHighWatermark highWatermark, Re
             return Explanation.Change.EXPAND;
         } else if (leader.isr() instanceof IsrState.PendingShrink) {
             return Explanation.Change.SHRINK;
-        } else if (leader.isr() instanceof IsrState.HandingOver) {
+        } else if (leader.isr() instanceof IsrState.HandingOver || leader.isr() instanceof IsrState.GivingWay) {
             return Explanation.Change.HAND_OVER;
         }
         return leader.isr() instanceof IsrState.Reporting ? Explanation.Change.REPORT : Explanation.Change.CANCEL;

@@ -32,6 +32,9 @@ final class LeaderHighWatermark {
      * that it depends on may have changed.
      */
     void advance(long nowMs, Effects effects) {
+        if (leader.comparison().holdsMark()) {
+            return;
+        }
         long mark = HighWatermark.of(
                 log.highWatermark(),
                 log.end(),

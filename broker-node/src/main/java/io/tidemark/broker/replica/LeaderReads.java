@@ -16,8 +16,14 @@ final class LeaderReads {
     }
 
     /** The reason why a follower's fetch gets no records: an error or a divergence; null if the follower may read. */
-    ReadVerdict refusal(Fetch.OfFollower fetch) {
-        return ReadRules.refusal(error(fetch), fetch, log);
+    ReadVerdict refusal(Fetch.OfFollower fetch, long nowMs) {
+        ErrorCode error = error(fetch);
+        Claim claim = Claim.at(fetch.offset());
+        if (error == ErrorCode.NONE && claim != null && leader.comparison().claimed(claim, fetch, nowMs)) {
+            // B26: the follower keeps its records, and repeats its claim after a moment.
+            error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+        }
+        return ReadRules.refusal(error, fetch, log);
     }
 
     private ErrorCode error(Fetch.OfFollower fetch) {
@@ -48,7 +54,14 @@ final class LeaderReads {
 
     /** A consumer is sent to a replica in its rack if there is one (R4.40). */
     ReadVerdict consumerFetch(Fetch.OfConsumer fetch, long nowMs) {
-        ReadVerdict refusal = ReadRules.refusal(lease.error(fetch.leaderEpoch(), nowMs), fetch, log);
+        ErrorCode error = lease.error(fetch.leaderEpoch(), nowMs);
+        if (error == ErrorCode.NONE
+                && fetch.offset() > log.writtenEnd()
+                && leader.comparison().undecided()) {
+            // B26: a longer log may still lead. OFFSET_OUT_OF_RANGE would make the consumer reset its position.
+            error = ErrorCode.OFFSET_NOT_AVAILABLE;
+        }
+        ReadVerdict refusal = ReadRules.refusal(error, fetch, log);
         if (refusal != null) {
             return refusal;
         }

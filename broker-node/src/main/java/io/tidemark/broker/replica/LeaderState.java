@@ -35,6 +35,7 @@ final class LeaderState {
     private Map<Integer, BrokerView> brokers;
     private IsrState isr;
     private final SlowReplicas slow;
+    private final LogComparison comparison;
 
     /** Null unless this leader wants to give up its leadership. */
     private HandOver handOver;
@@ -53,6 +54,7 @@ final class LeaderState {
         this.epochStart = log.end();
         this.deletedTo = log.logStart();
         this.isr = new IsrState.Committed(partition.isr());
+        this.comparison = new LogComparison(this);
     }
 
     /**
@@ -95,6 +97,10 @@ final class LeaderState {
 
     long epochStart() {
         return epochStart;
+    }
+
+    long deletedTo() {
+        return deletedTo;
     }
 
     /** Every replica that counts has reported a log start at or above {@code lowWatermark}. */
@@ -157,6 +163,10 @@ final class LeaderState {
 
     boolean underMinIsr() {
         return isr.isr().size() < partition.minIsr();
+    }
+
+    LogComparison comparison() {
+        return comparison;
     }
 
     // ---- slow replicas ----

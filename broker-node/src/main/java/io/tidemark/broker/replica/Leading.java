@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * <pre>
  *   leadership begins         epoch to the checkpoint, high watermark, report
- *   metadata, brokers, feed   ISR, deletions, high watermark, joiners, report
+ *   metadata, brokers, feed   ISR, longer log, deletions, high watermark, joiners, report
  *   change accepted           the same
  *   change refused            the change; high watermark, if that releases joiners
  *   append                    staged, or refused, or answered at once
@@ -19,6 +19,7 @@ import java.util.Map;
  *   written, not yet synced   followers notified
  *   log start stored          deletions
  *   fetch of a follower       its progress, deletions, joiners, high watermark, answer
+ *   claim of a follower       longer log
  *   tick                      timeouts, slow replicas, shrink, hand-over, resend, high watermark, joiners, report
  *   leadership ends           waiting requests fail
  * </pre>
@@ -66,6 +67,7 @@ final class Leading {
             Effects effects) {
         LeaderState leader = new LeaderState(settings, log, state, brokers);
         leader.adoptFollowers(before == null ? null : before.leader, nowMs);
+        leader.comparison().begin(nowMs);
         Leading leading = new Leading(leader, watchers, index, nowMs);
         log.epochs(log.epochs().assign(leader.leaderEpoch(), leader.epochStart()));
         effects.add(new Effect.PersistEpochs(log.epochs()));
@@ -153,6 +155,8 @@ final class Leading {
 
     /** Called when the ISR, the min ISR, or the state of a broker may have changed. */
     private void isrMoved(long nowMs, Effects effects) {
+        leader.comparison().review(nowMs);
+        proposals.proposeLongerLog(nowMs, effects);
         leader.reviewSlow(nowMs);
         watch.membersChanged(nowMs);
 
@@ -211,8 +215,9 @@ final class Leading {
 
     /** Records the follower's progress before the fetch is answered. */
     ReadVerdict followerFetch(Fetch.OfFollower fetch, long nowMs, Effects effects) {
-        ReadVerdict refusal = reads.refusal(fetch);
+        ReadVerdict refusal = reads.refusal(fetch, nowMs);
         if (refusal != null) {
+            proposals.proposeLongerLog(nowMs, effects);
             return refusal;
         }
         if (fetch.record()) {
@@ -280,6 +285,7 @@ final class Leading {
     void tick(long lateMs, long nowMs, Effects effects) {
         appends.expire(nowMs, effects);
         deletions.expire(nowMs, effects);
+        leader.comparison().review(nowMs);
         proposals.wasLate(lateMs, nowMs);
         watch.tick(lateMs, nowMs);
         leader.wasLate(lateMs, nowMs);
@@ -298,7 +304,9 @@ final class Leading {
     long nextDeadlineMs(long nowMs) {
         long waiters = Math.min(appends.nextDeadlineMs(), deletions.nextDeadlineMs());
         long slow = Math.min(watch.nextDeadlineMs(), Math.min(leader.slow().nextDeadlineMs(), leader.handOverEndsMs()));
-        return Math.min(Math.min(waiters, slow), proposals.nextDeadlineMs(nowMs));
+        long changes =
+                Math.min(proposals.nextDeadlineMs(nowMs), leader.comparison().nextDeadlineMs());
+        return Math.min(Math.min(waiters, slow), changes);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.tidemark.broker.replica;
 
 import io.tidemark.model.Check;
+import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import java.util.function.LongUnaryOperator;
 
@@ -83,6 +84,16 @@ final class LogView {
 
     EpochHistory epochs() {
         return epochs;
+    }
+
+    /** Returns the offset at which the records of all epochs below this one end. */
+    long endBefore(int epoch) {
+        for (EpochAndOffset entry : epochs.entries()) {
+            if (entry.epoch() >= epoch) {
+                return entry.offset();
+            }
+        }
+        return end;
     }
 
     long completeFrom() {

@@ -22,13 +22,25 @@ final class ProposalMaker {
     }
 
     Proposal make(List<Integer> wanted, QuorumCommand.IsrProposal.Kind kind, String reason, long nowMs) {
+        return withMembers(members(wanted), kind, reason, nowMs);
+    }
+
+    /** B26: proposes that this incarnation of a replica leads. */
+    Proposal longerLog(QuorumCommand.IsrMember successor, String reason, long nowMs) {
+        List<QuorumCommand.IsrMember> both =
+                List.of(successor, members(List.of(leader.self())).get(0));
+        return withMembers(both, QuorumCommand.IsrProposal.Kind.LONGER_LOG, reason, nowMs);
+    }
+
+    private Proposal withMembers(
+            List<QuorumCommand.IsrMember> members, QuorumCommand.IsrProposal.Kind kind, String reason, long nowMs) {
         return Proposal.of(
                 next++,
                 new QuorumCommand.IsrProposal(
                         leader.partition().id(),
                         leader.leaderEpoch(),
                         leader.partition().partitionEpoch(),
-                        members(wanted),
+                        members,
                         false,
                         kind,
                         floor(),

@@ -2,9 +2,12 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.disk.RealDisk;
+import io.tidemark.broker.log.SetAsideRecords;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,14 +31,17 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Brokers that come back with logs that recovery had to cut, before a real quorum: nothing acknowledged is lost as long as
@@ -179,6 +185,100 @@ class UncleanReturnTest {
             cluster.awaitIsr(TOPIC, 0, 3);
             assertThat(read(cluster)).isEqualTo(acked);
         }
+    }
+
+    /** B26. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void snapshotOfARunningBrokerGivesWayToTheLongerLog(int minIsr, @TempDir Path root) throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+            createTopic(cluster, 3, minIsr);
+            int restored = cluster.awaitIsr(TOPIC, 0, 3).leader();
+            List<Integer> others = leadsAloneFromASnapshot(cluster, restored, root.resolve("copy"));
+            cluster.start(others.get(1));
+            cluster.start(others.get(0));
+            cluster.awaitIsr(TOPIC, 0, 3);
+            write(cluster, 10);
+            assertThat(read(cluster)).isEqualTo(acked);
+            assertThat(others).allMatch(id -> page(cluster, id, "/problems").isEmpty());
+            assertThat(page(cluster, restored, "/problems")).isEmpty();
+        }
+    }
+
+    /** B27: the second replica that returns was out of sync, and new records are committed before the third is back. */
+    @Test
+    void recordsThatComeTooLateAreSetAsideAndReportedUntilTheyAreRemoved(@TempDir Path root) throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+            createTopic(cluster, 3, 2);
+            int restored = cluster.awaitIsr(TOPIC, 0, 3).leader();
+            List<Integer> others = leadsAloneFromASnapshot(cluster, restored, root.resolve("copy"));
+            Map<Long, String> lost = new HashMap<>(acked);
+            lost.keySet().removeIf(offset -> offset < 20);
+            cluster.start(others.get(0));
+            cluster.awaitIsr(TOPIC, 0, 2);
+            write(cluster, 5);
+            int late = others.get(1);
+            cluster.start(late);
+            cluster.awaitIsr(TOPIC, 0, 3);
+            cluster.stop(late);
+            cluster.start(late);
+
+            Path aside = new SetAsideRecords(new RealDisk(), cluster.directory(late))
+                    .list()
+                    .get(0)
+                    .directory();
+            assertThat(recordsIn(aside.resolve("00000000000000000020.log"))).isEqualTo(lost);
+            assertThat(page(cluster, late, "/problems"))
+                    .startsWith(TOPIC + "-0: ")
+                    .contains("offsets 20 to 79", aside.toString());
+            String why = "/why?topic=" + TOPIC + "&partition=0";
+            assertThat(page(cluster, late, why)).contains("offsets 20 to 79", aside.toString());
+            assertThat(page(cluster, late, why + "&format=json")).contains("\"firstOffset\":20,\"lastOffset\":79");
+            delete(aside);
+            assertThat(page(cluster, late, "/problems")).isEmpty();
+        }
+    }
+
+    /**
+     * Copies the directory of the leader after 20 records, and stops the first of the other brokers. Writes 60 more, kills
+     * all nodes, and starts the controller and the leader on its copy. Returns the other brokers.
+     */
+    private List<Integer> leadsAloneFromASnapshot(BrokerCluster cluster, int leader, Path copy) throws Exception {
+        write(cluster, 20);
+        copy(cluster.directory(leader), copy);
+        PartitionState before = cluster.partition(TOPIC, 0);
+        List<Integer> others =
+                before.replicas().stream().filter(id -> id != leader).toList();
+        cluster.stop(others.get(0));
+        write(cluster, 60);
+        if (before.minIsr() == 1) {
+            // Only the last member of the ISR is eligible.
+            cluster.stop(others.get(1));
+            cluster.quorum().kill(101);
+        } else {
+            cluster.quorum().kill(101);
+            cluster.kill(others.get(1));
+        }
+        cluster.kill(leader);
+        cluster.quorum().startNode(101);
+        damage(cluster.directory(leader), Damage.OLDER_COPY, copy);
+        cluster.start(leader);
+        PartitionState alone = awaitLeader(cluster);
+        assertThat(alone.leader()).isEqualTo(leader);
+        assertThat(alone.recovering()).as("the copy passes for intact").isFalse();
+        return others;
+    }
+
+    private static String page(BrokerCluster cluster, int broker, String path) {
+        return Scrape.get(cluster.healthPort(broker), path).body();
+    }
+
+    private static Map<Long, String> recordsIn(Path segment) throws IOException {
+        Map<Long, String> values = new HashMap<>();
+        MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(segment)))
+                .records()
+                .forEach(record -> values.put(record.offset(), Utils.utf8(record.value())));
+        return values;
     }
 
     private static void damage(Path directory, Damage damage, Path copy) throws IOException {

@@ -22,7 +22,11 @@ import java.util.Map;
  *   N     changes of the min ISR, to any other value
  *   K     truncations of the log of a stopped broker, to any end that its own checkpoints contradict
  *   O     copies of the directory of a stopped broker; a copy may replace the directory whenever the broker is stopped
+ *   V     snapshots of the directory of a running broker, likewise. They pass for intact, so {@link Acknowledged}
+ *         takes the place of the other invariants
  *   W     times that a leader finds any replica slow, itself included
+ *   U     outages: all running brokers crash at the same moment
+ *   walks number of random paths to follow ({@link Walks}); 0 for every order of events
  *   fsync 1 if only synced records count: a power loss then takes only the others, and the broker keeps its seat
  *   level metadata level of the cluster; below 2 an older copy is taken for the directory itself
  *   D     ISR changes that are executed twice; must be 0 for the invariants to hold (B9 relies on at most once)
@@ -31,7 +35,8 @@ import java.util.Map;
 record Bounds(Map<String, Integer> values, List<Integer> isr) {
     private static final Map<String, Integer> DEFAULTS = defaults();
     /** Bounds that moves use up, in the order of a state's counters. */
-    static final List<String> BUDGETS = List.of("A", "P", "C", "S", "F", "M", "T", "L", "D", "N", "K", "O", "W");
+    static final List<String> BUDGETS =
+            List.of("A", "P", "C", "S", "F", "M", "T", "L", "D", "N", "K", "O", "W", "V", "U");
     /** Largest value of a state's counter. */
     static final int MOST = 7;
 
@@ -55,6 +60,9 @@ record Bounds(Map<String, Integer> values, List<Integer> isr) {
         values.put("K", 0);
         values.put("O", 0);
         values.put("W", 0);
+        values.put("V", 0);
+        values.put("U", 0);
+        values.put("walks", 0);
         values.put("fsync", 0);
         values.put("level", MetadataLevel.LATEST);
         return values;

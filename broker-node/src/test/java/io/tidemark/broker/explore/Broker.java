@@ -49,6 +49,10 @@ final class Broker {
 
     /** Proposals sent in the last step. */
     private final List<Effect.SendAlter> sent = new ArrayList<>();
+    /** Records that the last step has truncated, and those of them that it has set aside. */
+    private final List<EpochAndOffset> truncated = new ArrayList<>();
+
+    private final List<EpochAndOffset> setAside = new ArrayList<>();
     /** Verdict on the fetch of the last step, or null. */
     private ReadVerdict read;
 
@@ -66,6 +70,8 @@ final class Broker {
 
     void handle(Input input) {
         sent.clear();
+        truncated.clear();
+        setAside.clear();
         read = null;
         boolean led = replica.leads();
         int ledEpoch = led ? replica.state().leaderEpoch() : -1;
@@ -176,8 +182,11 @@ final class Broker {
             write(records.size(), atHand.subList(fetched.from(), fetched.to()));
         } else if (effect instanceof Effect.PersistEpochs persist) {
             epochs = persist.epochs();
+        } else if (effect instanceof Effect.SetAside aside) {
+            setAside.addAll(log().from((int) aside.offset()));
         } else if (effect instanceof Effect.Truncate cut) {
             int end = (int) Math.min(cut.offset(), records.size());
+            truncated.addAll(log().from(end));
             records.subList(end, records.size()).clear();
             epochs = epochs.truncateFromEnd(end);
             step(new ReplicaEvent.LogTruncated(0, end, epochs));
@@ -220,6 +229,10 @@ final class Broker {
 
     List<Effect.SendAlter> sent() {
         return sent;
+    }
+
+    Brokers.Cut cut() {
+        return new Brokers.Cut(List.copyOf(truncated), List.copyOf(setAside));
     }
 
     RecordLog log() {

@@ -4,6 +4,7 @@ import io.tidemark.broker.replica.Effect;
 import io.tidemark.broker.replica.FetchPosition;
 import io.tidemark.broker.replica.Replica;
 import io.tidemark.model.Check;
+import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.IsrProposal;
 import java.util.ArrayList;
@@ -47,7 +48,10 @@ final class Brokers {
      *
      * @param answer the input that the answer to a fetch is for the follower, -1 if there is none
      */
-    record Outcome(int broker, List<Sent> sent, int answer) {}
+    record Outcome(int broker, List<Sent> sent, int answer, Cut cut) {}
+
+    /** The records that a step has truncated, and those of them that it has set aside. */
+    record Cut(List<EpochAndOffset> truncated, List<EpochAndOffset> setAside) {}
 
     private final Images images;
     private final Interned<Input> inputs = new Interned<>();
@@ -111,7 +115,7 @@ final class Brokers {
             sent.add(new Sent(alter.proposal(), silent(alter.request())));
         }
         int answer = step instanceof Input.Serve serve ? inputs.of(broker.answer(serve.position())) : NONE;
-        return new Outcome(numberOf(broker, number, input), sent, answer);
+        return new Outcome(numberOf(broker, number, input), sent, answer, broker.cut());
     }
 
     private static IsrProposal silent(IsrProposal request) {

@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.QuorumReply.AlteredPartitions;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Defines the cluster as a transition system: the moves that are possible in a state, and the state after each. It
@@ -34,11 +35,15 @@ final class Cluster {
     private static final int COPIES = Bounds.BUDGETS.indexOf("O");
     private static final int SLOW = Bounds.BUDGETS.indexOf("W");
 
+    private static final int SNAPSHOTS = Bounds.BUDGETS.indexOf("V");
+    private static final int OUTAGES = Bounds.BUDGETS.indexOf("U");
+
     final Images images;
     final Brokers brokers;
     private final Interned<Down> downs = new Interned<>();
     private final Interned<Message> messages = new Interned<>();
     private final Interned<Exposed> exposed = new Interned<>();
+    private final Interned<Acknowledged> acknowledged = new Interned<>();
     private final Bounds bounds;
     private final int[] limits = new int[Bounds.BUDGETS.size()];
     private final int append;
@@ -63,7 +68,7 @@ final class Cluster {
     int[] first() {
         Draft draft = new Draft();
         draft.addImage(images.first);
-        draft.exposed = exposed.of(Exposed.NOTHING);
+        draft.exposed = snapshots() ? acknowledged.of(Acknowledged.NOTHING) : exposed.of(Exposed.NOTHING);
         for (int id = 1; id <= BROKERS; id++) {
             long epoch = images.broker(images.first, id).epoch();
             start(draft, id, new Input.Start(id, epoch, RecordLog.EMPTY, 0, synced));
@@ -76,6 +81,9 @@ final class Cluster {
 
     /** Lists all moves that may change the state. */
     void moves(Draft state, IntConsumer moves) {
+        if (left(state, OUTAGES)) {
+            moves.accept(Move.of(Move.Kind.OUTAGE, 0, 0));
+        }
         for (int id = 1; id <= BROKERS; id++) {
             boolean registered = state.up(id)
                     && brokers.face(state.broker(id)).epoch()
@@ -131,6 +139,9 @@ final class Cluster {
             if (left(state, LATE_FETCHES)) {
                 moves.accept(Move.of(Move.Kind.FETCH_LATE, id, 0));
             }
+        }
+        if (state.copies[id - 1] == 0 && left(state, SNAPSHOTS)) {
+            moves.accept(Move.of(Move.Kind.COPY, id, 0));
         }
         if (face.counted() < face.log().end()) {
             moves.accept(Move.of(Move.Kind.SYNC, id, 0));
@@ -240,6 +251,9 @@ final class Cluster {
                 spent(state, POWER_LOSSES)
                         && end(state, what, Move.more(move), synced ? Down.Evidence.SAME_BOOT : Down.Evidence.NONE);
             case CRASH -> spent(state, CRASHES) && crash(state, what);
+            case OUTAGE ->
+                spent(state, OUTAGES)
+                        && IntStream.rangeClosed(1, BROKERS).allMatch(id -> !state.up(id) || crash(state, id));
             case STOP -> spent(state, STOPS) && stop(state, what);
             case CUT -> {
                 state.spend(CUTS, 1);
@@ -247,16 +261,8 @@ final class Cluster {
                 state.brokers[what - 1] = -1 - downs.of(cut);
                 yield true;
             }
-            case COPY -> {
-                state.spend(COPIES, 1);
-                state.copies[what - 1] = 1 + state.down(what);
-                yield true;
-            }
-            case RESTORE -> {
-                state.brokers[what - 1] = -state.copies[what - 1];
-                state.copies[what - 1] = 0;
-                yield true;
-            }
+            case COPY -> copy(state, what);
+            case RESTORE -> restore(state, what);
             case START -> register(state, what);
             case FENCE -> fence(state, what, 0);
             case FENCE_BOTH -> fence(state, what, Move.more(move));
@@ -283,8 +289,52 @@ final class Cluster {
         return true;
     }
 
+    private boolean copy(Draft state, int id) {
+        if (!state.up(id)) {
+            state.copies[id - 1] = 1 + state.down(id);
+            return spent(state, COPIES);
+        }
+        Brokers.Face face = brokers.face(state.broker(id));
+        state.copies[id - 1] =
+                1 + downs.of(new Down(id, face.epoch(), face.log(), face.mark(), Down.Evidence.SAME_BOOT, false));
+        return spent(state, SNAPSHOTS);
+    }
+
+    private boolean restore(Draft state, int id) {
+        state.brokers[id - 1] = -state.copies[id - 1];
+        state.copies[id - 1] = 0;
+        if (snapshots()) {
+            state.exposed = acknowledged.of(acknowledged.get(state.exposed).stillIn(logs(state)));
+        }
+        return true;
+    }
+
+    private boolean snapshots() {
+        return limits[SNAPSHOTS] > 0;
+    }
+
+    private List<RecordLog> logs(Draft state) {
+        return IntStream.rangeClosed(1, BROKERS).mapToObj(id -> log(state, id)).toList();
+    }
+
+    private RecordLog log(Draft state, int id) {
+        return state.up(id)
+                ? brokers.face(state.broker(id)).log()
+                : down(state, id).log();
+    }
+
     private boolean step(Draft state, int id, int input) {
         Brokers.Outcome outcome = brokers.step(state.broker(id), input);
+        if (snapshots() && !outcome.cut().truncated().isEmpty()) {
+            Brokers.Face face = brokers.face(state.broker(id));
+            Acknowledged known = acknowledged.get(state.exposed);
+            if (state.spent(LAPSES) == 0
+                    && images.partition(state.image()).eligible().contains(id)
+                    && face.image() == state.image()) {
+                known.checkInTime(face, outcome.cut());
+            }
+            state.exposed = acknowledged.of(known.without(outcome.cut().setAside()));
+        }
         take(state, id, outcome);
         return true;
     }
@@ -497,6 +547,25 @@ final class Cluster {
     // ---- invariants ----
 
     private void check(Draft state) {
+        if (snapshots()) {
+            checkAcknowledged(state);
+        } else {
+            checkExposed(state);
+        }
+    }
+
+    private void checkAcknowledged(Draft state) {
+        Acknowledged all = acknowledged.get(state.exposed);
+        for (int id = 1; id <= BROKERS; id++) {
+            if (state.up(id)) {
+                all = all.with(brokers.face(state.broker(id)));
+            }
+        }
+        state.exposed = acknowledged.of(all);
+        all.checkKept(logs(state));
+    }
+
+    private void checkExposed(Draft state) {
         Exposed all = exposed.get(state.exposed);
         for (int id = 1; id <= BROKERS; id++) {
             if (state.up(id)) {

@@ -41,21 +41,25 @@ public final class ExploreMain {
         long start = System.nanoTime();
         long[] lastWord = {start};
         Cluster cluster = new Cluster(bounds);
-        Explorer.Outcome outcome = new Explorer(cluster).run(states, progress -> {
-            if (System.nanoTime() - lastWord[0] > WORD_EVERY_NS) {
-                lastWord[0] = System.nanoTime();
-                System.err.println(progress);
-            }
-        });
+        int walks = bounds.get("walks");
+        Explorer.Outcome outcome = walks > 0
+                ? new Walks(cluster).run(walks)
+                : new Explorer(cluster).run(states, progress -> {
+                    if (System.nanoTime() - lastWord[0] > WORD_EVERY_NS) {
+                        lastWord[0] = System.nanoTime();
+                        System.err.println(progress);
+                    }
+                });
         double seconds = (System.nanoTime() - start) / 1e9;
         if (outcome.breach() != null) {
             System.out.println();
             System.out.println(Story.of(cluster, bounds, outcome));
         }
         System.out.printf(
-                "%,d states in %.1f s (%,.0f a second), %,d moves, depth %d, %s; %,d states of brokers by %,d steps, %,d of"
+                "%,d %s in %.1f s (%,.0f a second), %,d moves, depth %d, %s; %,d states of brokers by %,d steps, %,d of"
                         + " the metadata%n",
                 outcome.states(),
+                walks > 0 ? "paths" : "states",
                 seconds,
                 outcome.states() / seconds,
                 outcome.moves(),

@@ -79,7 +79,7 @@ final class Explorer {
         return new Outcome(states, made, depth, frontier.isEmpty(), null, List.of());
     }
 
-    private static String words(RuntimeException problem) {
+    static String words(RuntimeException problem) {
         return problem instanceof Breach ? problem.getMessage() : problem.toString();
     }
 

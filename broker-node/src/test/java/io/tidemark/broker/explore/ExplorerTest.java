@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
 class ExplorerTest {
@@ -55,6 +57,14 @@ class ExplorerTest {
         String bounds = "min=2 isr=1,2 A=1 LE=0 PE=3 P=0 F=0 C=2 O=1 B=1 H=1";
         assertThat(explore(bounds, 100_000).breach()).isNull();
         assertThat(explore(bounds + " level=1", ALL).breach()).startsWith("I4: broker 2 has a proven seat");
+    }
+
+    /** B26, B27. */
+    @ParameterizedTest
+    @ValueSource(strings = {"V=1 P=0", "V=0 P=1 L=1 T=1"})
+    void returnFromAnOutageLosesNothingSilently(String faults) {
+        Cluster cluster = new Cluster(Bounds.of("min=2 U=1 A=4 LE=9 PE=20 F=2 " + faults));
+        assertThat(new Walks(cluster).run(150).breach()).isNull();
     }
 
     /**

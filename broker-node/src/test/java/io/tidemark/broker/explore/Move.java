@@ -23,11 +23,13 @@ final class Move {
         /** A broker loses power and keeps a number of records. */
         POWER_LOSS,
         CRASH,
+        /** All running brokers crash. */
+        OUTAGE,
         /** A clean shutdown: the controllers are notified, and the process leaves its marker. */
         STOP,
         /** The log of a stopped broker is truncated and keeps a number of records. */
         CUT,
-        /** The directory of a stopped broker is copied. */
+        /** The directory of a stopped broker is copied, or a snapshot is taken of that of a running one. */
         COPY,
         /** The copy replaces the directory. */
         RESTORE,

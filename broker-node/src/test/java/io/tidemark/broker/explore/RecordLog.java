@@ -1,7 +1,9 @@
 package io.tidemark.broker.explore;
 
+import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The partition's log on disk. A record is identified by its offset and the leader epoch that wrote it: an epoch has
@@ -19,6 +21,17 @@ record RecordLog(List<Integer> records, EpochHistory epochs) {
 
     int end() {
         return records.size();
+    }
+
+    /** The records from this offset on. */
+    List<EpochAndOffset> from(int offset) {
+        return IntStream.range(offset, end())
+                .mapToObj(at -> new EpochAndOffset(records.get(at), at))
+                .toList();
+    }
+
+    boolean has(EpochAndOffset record) {
+        return record.offset() < end() && records.get((int) record.offset()) == record.epoch();
     }
 
     /** The log truncated to {@code end} (R6.22). */

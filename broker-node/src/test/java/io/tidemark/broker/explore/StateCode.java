@@ -182,7 +182,8 @@ final class StateCode {
         // sessions. All other objects are compared by value.
         boolean shared = kind == SessionClock.class
                 || kind.getSimpleName()
-                        .matches("LogView|Watchers|Leader(State|Appends|HighWatermark)|ClientLease|Proposal");
+                        .matches(
+                                "LogView|Watchers|Leader(State|Appends|HighWatermark)|LogComparison|ClientLease|Proposal");
         Shape shape = new Shape(SHAPES.size(), List.copyOf(fields), shared);
         SHAPES.put(kind, shape);
         return shape;

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Writes a list of moves as a scenario: each as its command of docs/SCENARIOS.md, followed by what it has changed. */
 final class Story {
@@ -111,13 +112,15 @@ final class Story {
                 line("power-loss " + what + "  # left: " + Move.more(move) + " records");
             }
             case CRASH -> line("crash " + what);
+            case OUTAGE ->
+                IntStream.rangeClosed(1, Cluster.BROKERS).filter(before::up).forEach(id -> line("crash " + id));
             case STOP -> {
                 command("shutdown " + what, before, after);
                 line("stop " + what);
             }
             case CUT -> line("# the log of " + what + " is cut at rest; left: " + Move.more(move) + " records");
-            case COPY -> line("# the directory of " + what + " is copied");
-            case RESTORE -> line("# the directory of " + what + " is replaced by that copy");
+            case COPY -> line("copy " + what);
+            case RESTORE -> line("restore " + what);
             case START -> {
                 line("start " + what);
                 command("register " + what, before, after);

@@ -54,10 +54,18 @@ public final class LeaderProbe {
             return "cancelling " + text(isr.isr()) + " + " + text(cancelling.joiners());
         } else if (isr instanceof IsrState.HandingOver) {
             return "handing over " + text(isr.isr());
+        } else if (isr instanceof IsrState.GivingWay pending) {
+            return "giving way " + text(isr.isr()) + " to " + pending.successor();
         } else if (isr instanceof IsrState.Reporting) {
             return "reporting " + text(isr.isr());
         }
         return isr == null ? "" : "committed " + text(isr.isr());
+    }
+
+    /** The offset of a fetch, or the claim that it makes (B26), as scenarios write them. */
+    public static String offset(FetchPosition position) {
+        Claim claim = Claim.at(position.offset());
+        return claim == null ? "at " + position.offset() : "claims " + claim;
     }
 
     private static String text(List<Integer> ids) {

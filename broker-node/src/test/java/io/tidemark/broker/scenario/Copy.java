@@ -134,6 +134,8 @@ final class Copy {
             }
         } else if (effect instanceof Effect.PersistEpochs persist) {
             log.persistEpochs(persist.epochs());
+        } else if (effect instanceof Effect.SetAside aside) {
+            out.say("%s: sets aside %d..%d: %s", name(), aside.offset(), log.logEndOffset() - 1, aside.reason());
         } else if (effect instanceof Effect.Truncate cut) {
             long to = log.truncateTo(cut.offset());
             out.say("%s: %s%s", name(), reason, to == cut.offset() ? "" : ", in fact to " + to);

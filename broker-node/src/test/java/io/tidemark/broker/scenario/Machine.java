@@ -20,6 +20,9 @@ final class Machine {
     private final MemoryOffsetIndex index = new MemoryOffsetIndex();
     private int boots = 1;
     private int starts;
+    /** Puts the copy of the disk back; null if none was taken. */
+    private Runnable copy;
+
     private BrokerProcess process;
 
     Machine(int id) {
@@ -88,6 +91,24 @@ final class Machine {
         }
         boots++;
         disk.losePower();
+    }
+
+    /** Takes a snapshot of the disk, whether the broker runs or not. */
+    void copy() {
+        Runnable files = disk.copy();
+        Runnable entries = index.copy();
+        copy = () -> {
+            files.run();
+            entries.run();
+        };
+    }
+
+    void restore() {
+        checkDown();
+        if (copy == null) {
+            throw new ScenarioException("the disk of broker " + id + " was not copied");
+        }
+        copy.run();
     }
 
     void put(LogName name, PartitionId partition, List<ByteBuffer> batches, long highWatermark) throws IOException {

@@ -46,6 +46,14 @@ final class MachineVerbs {
         cluster.machine(command.broker(0)).losePower();
     }
 
+    void copy(Command command) {
+        cluster.machine(command.broker(0)).copy();
+    }
+
+    void restore(Command command) {
+        cluster.machine(command.broker(0)).restore();
+    }
+
     void start(Command command) throws IOException {
         BrokerProcess process = cluster.machine(command.broker(0)).start(cluster);
         cluster.out().say("%d: %s", command.broker(0), process.found());

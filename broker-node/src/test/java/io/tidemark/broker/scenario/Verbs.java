@@ -99,6 +99,8 @@ final class Verbs {
         verb("stop", 1, 1, machines::stop);
         verb("crash", 1, 1, machines::crash);
         verb("power-loss", 1, 1, machines::powerLoss);
+        verb("copy", 1, 1, machines::copy);
+        verb("restore", 1, 1, machines::restore);
         verb("start", 1, 1, machines::start);
         verb("sync", 1, 1, machines::sync, "p");
         verb("slow", 2, 2, machines::slow);

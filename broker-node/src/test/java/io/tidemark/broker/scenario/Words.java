@@ -1,6 +1,7 @@
 package io.tidemark.broker.scenario;
 
 import io.tidemark.broker.replica.FetchPosition;
+import io.tidemark.broker.replica.LeaderProbe;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.metadata.Floor;
@@ -60,7 +61,7 @@ final class Words {
     }
 
     static String of(FetchPosition position) {
-        return "LE=" + position.leaderEpoch() + " at " + position.offset()
+        return "LE=" + position.leaderEpoch() + " " + LeaderProbe.offset(position)
                 + (position.lastFetchedEpoch() < 0 ? " after nothing" : " after @" + position.lastFetchedEpoch());
     }
 

@@ -98,14 +98,18 @@ final class IsrChanges {
                 .recovering(proposal.recovering())
                 .mode(RecoveryStrategy.of(image, proposal.id()));
         int successor = successor(proposal, state);
-        if (successor != PartitionState.NO_LEADER) {
+        boolean givesWay = proposal.kind() == IsrProposal.Kind.LONGER_LOG
+                && mayLead(proposal.isr().get(0), state);
+        if (givesWay) {
+            change.longerLog(proposal.isr().get(0).brokerId());
+        } else if (successor != PartitionState.NO_LEADER) {
             change = new PartitionChange(state, id -> id == successor).leavingIsr(Set.of(state.leader()));
         } else if (proposal.kind() != IsrProposal.Kind.CHANGE) {
             change.targetIsr(state.isr()).recovering(state.recovering()).always();
         } else if (alone) {
             change = new PartitionChange(state, id -> id != state.leader() && isThere(state, id));
         }
-        if (bounds(proposal, state)) {
+        if (!givesWay && bounds(proposal, state)) {
             change.floor(proposal.floor());
         }
         Optional<PartitionChanged> record = change.build();
@@ -168,6 +172,11 @@ final class IsrChanges {
         return others.size() < state.smallestVoluntaryIsr() ? PartitionState.NO_LEADER : others.get(0);
     }
 
+    /** B26: true if the incarnation that has shown the longer log is still registered, and alive. */
+    private boolean mayLead(IsrMember member, PartitionState state) {
+        return isThere(state, member.brokerId()) && ineligible(member) == null;
+    }
+
     private boolean isThere(PartitionState state, int id) {
         return PartitionMoves.acceptable(image, context.outOfService(), state).test(id)
                 && context.sessionAlive().test(id);
@@ -203,6 +212,11 @@ final class IsrChanges {
         }
         if (proposal.recovering() && (isr.size() > 1 || !state.recovering())) {
             return ErrorCode.INVALID_REQUEST;
+        }
+        if (proposal.kind() == IsrProposal.Kind.LONGER_LOG) {
+            boolean possible =
+                    state.history().comparedBefore() >= 0 && !state.isr().contains(isr.get(0));
+            return possible ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST;
         }
         if (proposal.kind() != IsrProposal.Kind.CHANGE) {
             // Any other kind repeats the committed ISR. The leader need not know the epochs of its members.

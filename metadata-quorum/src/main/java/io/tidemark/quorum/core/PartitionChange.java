@@ -32,6 +32,7 @@ final class PartitionChange {
     private boolean recovering;
     private boolean always;
     private boolean namingLeader;
+    private boolean longerLog;
 
     /** Replicas in order of preference, and which of them a reassignment is adding and removing. */
     record Assignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
@@ -128,6 +129,15 @@ final class PartitionChange {
         return this;
     }
 
+    /**
+     * Makes a replica the only member of the ISR, because it has records that the leader lacks (B26). The floor becomes
+     * unknown: the leader that reported it may have lost committed records.
+     */
+    PartitionChange longerLog(int replica) {
+        longerLog = true;
+        return targetIsr(List.of(replica)).floor(Floor.UNKNOWN);
+    }
+
     Optional<PartitionChanged> build() {
         List<Integer> isr =
                 targetIsr.stream().filter(target.replicas()::contains).toList();
@@ -156,7 +166,8 @@ final class PartitionChange {
                 sameMembers(after.adding(), before.adding()) ? null : after.adding(),
                 sameMembers(after.removing(), before.removing()) ? null : after.removing(),
                 floorAfter(isr, elected.unclean()),
-                beside.reports().equals(before.unproven()) ? null : beside.reports());
+                beside.reports().equals(before.unproven()) ? null : beside.reports(),
+                longerLog);
         return always || namesAField(change) ? Optional.of(change) : Optional.empty();
     }
 

@@ -103,6 +103,7 @@ final class RecordFields {
         put(fields, "removing", change.removing());
         put(fields, "floor", change.floor() == null ? null : PartitionText.floor(change.floor()));
         put(fields, "unproven", change.unproven() == null ? null : PartitionText.reports(change.unproven()));
+        put(fields, "longerLog", change.longerLog() ? true : null);
     }
 
     private static void put(Map<String, Object> fields, String name, Object value) {

@@ -35,7 +35,9 @@ public final class ControllerCounts {
         }
         boolean sessionRanOut = entry.cause().reason().equals(FenceReasons.SESSION_RAN_OUT);
         for (MetadataRecord metadata : entry.records()) {
-            if (metadata instanceof MetadataRecord.PartitionChanged change && change.leader() != null) {
+            if (metadata instanceof MetadataRecord.PartitionChanged change
+                    && change.leader() != null
+                    && !change.longerLog()) {
                 elected(before.partition(change.id()), change.leader());
             } else if (sessionRanOut && metadata instanceof MetadataRecord.BrokerFenced) {
                 sessionsRunOut.incrementAndGet();

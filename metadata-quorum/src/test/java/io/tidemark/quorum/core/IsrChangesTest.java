@@ -7,6 +7,10 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.codec.RecordCodec;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
+import io.tidemark.model.metadata.LeaderHistory;
+import io.tidemark.model.metadata.LeaderHistory.Basis;
+import io.tidemark.model.metadata.LeaderHistory.Election;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.AlterPartition;
 import io.tidemark.model.metadata.QuorumCommand.IsrMember;
 import io.tidemark.model.metadata.QuorumCommand.IsrProposal;
@@ -88,6 +92,45 @@ class IsrChangesTest {
         assertThat(c.m()).startsWith("M{L=1 LE=0 PE=5 ISR=[1, 2, 4]");
         assertThat(c.propose(1, handOver(5, 4, 2, 1).at(2)).error()).isEqualTo(ErrorCode.NEW_LEADER_ELECTED);
         assertThat(c.m()).startsWith("M{L=4 LE=1 PE=6 ISR=[2, 4]");
+    }
+
+    private IsrProposal longerLog(IsrMember successor) {
+        PartitionState state = c.image.partition(c.partition());
+        return new IsrProposal(
+                c.partition(),
+                state.leaderEpoch(),
+                state.partitionEpoch(),
+                List.of(successor, members(1).get(0)),
+                false,
+                Kind.LONGER_LOG,
+                Floor.known(4, 0, true),
+                "");
+    }
+
+    /** B26. */
+    @Test
+    void longerLogLeadsOnlyAfterALossOfTheIsrAndOnlyAsTheIncarnationThatHasShownIt() {
+        c.liveSessions.addAll(List.of(1, 2, 4));
+        unchangedAfter(c.propose(1, longerLog(members(2).get(0))).error(), ErrorCode.INVALID_REQUEST);
+        c.fence(1, 4);
+        c.comeBack(1, Return.CLEAN);
+        c.liveSessions.addAll(List.of(1, 2));
+
+        c.propose(1, longerLog(members(4).get(0)));
+        c.propose(1, longerLog(new IsrMember(2, c.epoch(2) - 1)));
+        assertThat(c.m()).isEqualTo("M{L=1 LE=2 PE=6 ISR=[1] ELR=[4] LKE=[]}");
+
+        assertThat(c.propose(1, longerLog(members(2).get(0))).error()).isEqualTo(ErrorCode.NEW_LEADER_ELECTED);
+        assertThat(c.m()).isEqualTo("M{L=2 LE=3 PE=7 ISR=[2] ELR=[1, 4] LKE=[]}");
+        PartitionState after = c.image.partition(c.partition());
+        assertThat(after.floor()).isEqualTo(Floor.UNKNOWN);
+        assertThat(after.history())
+                .isEqualTo(new LeaderHistory(
+                        List.of(
+                                new Election(0, 1, Basis.ISR),
+                                new Election(2, 1, Basis.ELR),
+                                new Election(3, 2, Basis.LONGER_LOG)),
+                        2));
     }
 
     @Test

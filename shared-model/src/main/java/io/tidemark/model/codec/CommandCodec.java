@@ -339,6 +339,7 @@ public final class CommandCodec {
         return switch (proposal.getKind()) {
             case CHANGE -> QuorumCommand.IsrProposal.Kind.CHANGE;
             case REPORT -> QuorumCommand.IsrProposal.Kind.REPORT;
+            case LONGER_LOG -> QuorumCommand.IsrProposal.Kind.LONGER_LOG;
             case HAND_OVER -> QuorumCommand.IsrProposal.Kind.HAND_OVER;
             case CANCEL -> QuorumCommand.IsrProposal.Kind.CANCEL;
             case UNRECOGNIZED -> throw new UnreadableException("unknown kind of proposal " + proposal.getKindValue());

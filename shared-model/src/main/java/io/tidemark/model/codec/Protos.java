@@ -9,6 +9,7 @@ import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.codec.proto.ElectionP;
 import io.tidemark.model.codec.proto.EndpointP;
 import io.tidemark.model.codec.proto.EpochStartP;
 import io.tidemark.model.codec.proto.FloorP;
@@ -18,6 +19,7 @@ import io.tidemark.model.codec.proto.SeatReportP;
 import io.tidemark.model.codec.proto.UuidP;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.Floor;
+import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -149,6 +151,22 @@ final class Protos {
             case KNOWN -> Floor.known(floor.getOffset(), floor.getEpoch(), floor.getExact());
             case UNRECOGNIZED -> throw new UnreadableException("unknown kind of floor " + floor.getKindValue());
         };
+    }
+
+    static ElectionP of(LeaderHistory.Election election) {
+        return ElectionP.newBuilder()
+                .setEpoch(election.epoch())
+                .setLeader(election.leader())
+                .setBasisValue(election.basis().ordinal())
+                .build();
+    }
+
+    static LeaderHistory.Election election(ElectionP election) {
+        if (election.getBasis() == ElectionP.Basis.UNRECOGNIZED) {
+            throw new UnreadableException("unknown basis of an election " + election.getBasisValue());
+        }
+        return new LeaderHistory.Election(
+                election.getEpoch(), election.getLeader(), LeaderHistory.Basis.values()[election.getBasisValue()]);
     }
 
     static SeatReportP of(SeatReport report) {

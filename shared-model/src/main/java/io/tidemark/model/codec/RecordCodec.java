@@ -15,6 +15,7 @@ import io.tidemark.model.codec.proto.TopicP;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -276,6 +277,10 @@ public final class RecordCodec {
                 .addAllRemoving(state.removing())
                 .setFloor(Protos.of(state.floor()));
         state.unproven().forEach(report -> builder.addUnproven(Protos.of(report)));
+        state.history().elections().forEach(election -> builder.addElections(Protos.of(election)));
+        if (state.history().uncommittedFrom() != -1) {
+            builder.setUncommittedFrom(state.history().uncommittedFrom());
+        }
         return builder.build();
     }
 
@@ -296,11 +301,15 @@ public final class RecordCodec {
                 state.getRemovingList(),
                 Protos.floor(state.getFloor()),
                 unproven,
-                0);
+                0,
+                new LeaderHistory(
+                        state.getElectionsList().stream().map(Protos::election).toList(),
+                        state.hasUncommittedFrom() ? state.getUncommittedFrom() : -1));
     }
 
     private static PartitionChangedP of(MetadataRecord.PartitionChanged change) {
-        PartitionChangedP.Builder builder = PartitionChangedP.newBuilder().setId(Protos.of(change.id()));
+        PartitionChangedP.Builder builder =
+                PartitionChangedP.newBuilder().setId(Protos.of(change.id())).setLongerLog(change.longerLog());
         if (change.leader() != null) {
             builder.setLeader(change.leader());
         }
@@ -354,7 +363,8 @@ public final class RecordCodec {
                 change.hasAdding() ? change.getAdding().getIdsList() : null,
                 change.hasRemoving() ? change.getRemoving().getIdsList() : null,
                 change.hasFloor() ? Protos.floor(change.getFloor()) : null,
-                unproven);
+                unproven,
+                change.getLongerLog());
     }
 
     static ConfigSetP of(ConfigResource resource, String key, String value) {

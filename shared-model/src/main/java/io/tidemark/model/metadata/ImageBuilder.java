@@ -115,8 +115,7 @@ public final class ImageBuilder {
 
     void apply(MetadataRecord record) {
         if (record instanceof MetadataRecord.PartitionChanged changed) {
-            PartitionState after = require(changed.id()).with(changed);
-            put(after.withMinIsr(minIsrOf(after)));
+            change(changed);
         } else if (record instanceof MetadataRecord.PartitionCreated created) {
             put(created.state().withMinIsr(minIsrOf(created.state())));
         } else if (record instanceof MetadataRecord.TopicCreated created) {
@@ -151,6 +150,15 @@ public final class ImageBuilder {
         } else {
             access = access.with(record);
         }
+    }
+
+    private void change(MetadataRecord.PartitionChanged changed) {
+        PartitionState before = require(changed.id());
+        PartitionState after = before.with(changed);
+        if (level >= MetadataLevel.LOG_COMPARISON) {
+            after = after.withHistory(before.history().after(before, after, changed.longerLog()));
+        }
+        put(after.withMinIsr(minIsrOf(after)));
     }
 
     private void finalizeLevel(String feature, int newLevel) {

@@ -61,6 +61,9 @@ public final class MetadataLevel {
     /** Transactional batches and markers in the logs of brokers. The first transaction raises the level. */
     public static final int TRANSACTIONS = 3;
 
+    /** The newest elections of each partition, and proposals that hand a partition to a longer log (B26). */
+    public static final int LOG_COMPARISON = 4;
+
     private MetadataLevel() {}
 
     /** Explains why this version cannot read metadata of that level; null if it can. */

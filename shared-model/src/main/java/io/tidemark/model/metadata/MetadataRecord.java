@@ -69,6 +69,8 @@ public sealed interface MetadataRecord {
     /**
      * New values for fields of one partition; null means unchanged. Increments PE always, and LE if {@code leader} is
      * set.
+     *
+     * @param longerLog true if the leader hands the partition to a replica that has records which it lacks (B26)
      */
     record PartitionChanged(
             PartitionId id,
@@ -81,8 +83,24 @@ public sealed interface MetadataRecord {
             List<Integer> adding,
             List<Integer> removing,
             Floor floor,
-            List<SeatReport> unproven)
-            implements MetadataRecord {}
+            List<SeatReport> unproven,
+            boolean longerLog)
+            implements MetadataRecord {
+        public PartitionChanged(
+                PartitionId id,
+                Integer leader,
+                List<Integer> isr,
+                List<Integer> elr,
+                List<Integer> lastKnownElr,
+                Boolean recovering,
+                List<Integer> replicas,
+                List<Integer> adding,
+                List<Integer> removing,
+                Floor floor,
+                List<SeatReport> unproven) {
+            this(id, leader, isr, elr, lastKnownElr, recovering, replicas, adding, removing, floor, unproven, false);
+        }
+    }
 
     /** Sets a configuration value; null removes the key. */
     record ConfigSet(ConfigResource resource, String key, String value) implements MetadataRecord {}

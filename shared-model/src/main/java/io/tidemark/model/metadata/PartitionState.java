@@ -23,6 +23,7 @@ import java.util.List;
  *     wait for the floor; the others have lost their seat and are in {@code lastKnownElr} (B1)
  * @param minIsr effective min ISR, which the fold derives from the topic's and the cluster's configuration and the
  *     number of target replicas; never stored in records (B3)
+ * @param history the newest elections, which the fold derives too; only snapshots store them
  */
 public record PartitionState(
         PartitionId id,
@@ -38,7 +39,8 @@ public record PartitionState(
         List<Integer> removing,
         Floor floor,
         List<SeatReport> unproven,
-        int minIsr) {
+        int minIsr,
+        LeaderHistory history) {
 
     public static final int NO_LEADER = -1;
 
@@ -50,6 +52,40 @@ public record PartitionState(
         adding = List.copyOf(adding);
         removing = List.copyOf(removing);
         unproven = List.copyOf(unproven);
+    }
+
+    /** Creates a state without known elections. */
+    public PartitionState(
+            PartitionId id,
+            List<Integer> replicas,
+            List<Integer> isr,
+            List<Integer> elr,
+            List<Integer> lastKnownElr,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            boolean recovering,
+            List<Integer> adding,
+            List<Integer> removing,
+            Floor floor,
+            List<SeatReport> unproven,
+            int minIsr) {
+        this(
+                id,
+                replicas,
+                isr,
+                elr,
+                lastKnownElr,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                recovering,
+                adding,
+                removing,
+                floor,
+                unproven,
+                minIsr,
+                LeaderHistory.NONE);
     }
 
     /** A new partition: LE 0, PE 0, not recovering, empty ELR (R7.46, R7.80). */
@@ -126,8 +162,8 @@ public record PartitionState(
     }
 
     /**
-     * Returns the state after {@code change}: PE + 1, and LE + 1 if it sets a leader. Keeps the min ISR, which the fold
-     * sets.
+     * Returns the state after {@code change}: PE + 1, and LE + 1 if it sets a leader. Keeps the min ISR and the
+     * history, which the fold sets.
      */
     public PartitionState with(MetadataRecord.PartitionChanged change) {
         return new PartitionState(
@@ -144,13 +180,36 @@ public record PartitionState(
                 orElse(change.removing(), removing),
                 orElse(change.floor(), floor),
                 orElse(change.unproven(), unproven),
-                minIsr);
+                minIsr,
+                history);
     }
 
-    /** Returns the state with that effective min ISR and the matching floor (B1 rule 1). */
+    PartitionState withHistory(LeaderHistory value) {
+        return value == history
+                ? this
+                : new PartitionState(
+                        id,
+                        replicas,
+                        isr,
+                        elr,
+                        lastKnownElr,
+                        leader,
+                        leaderEpoch,
+                        partitionEpoch,
+                        recovering,
+                        adding,
+                        removing,
+                        floor,
+                        unproven,
+                        minIsr,
+                        value);
+    }
+
+    /** Returns the state with that effective min ISR and the matching floor (B1 rule 1) and history. */
     PartitionState withMinIsr(int value) {
         Floor kept = isr.size() >= value ? Floor.NONE : floor.kind() == Floor.Kind.NONE ? Floor.UNKNOWN : floor;
-        return value == minIsr && kept.equals(floor)
+        LeaderHistory leaders = isr.size() >= value ? history.committing() : history;
+        return value == minIsr && kept.equals(floor) && leaders == history
                 ? this
                 : new PartitionState(
                         id,
@@ -166,7 +225,8 @@ public record PartitionState(
                         removing,
                         kept,
                         unproven,
-                        value);
+                        value,
+                        leaders);
     }
 
     /**
@@ -195,7 +255,8 @@ public record PartitionState(
                         removing,
                         waits ? floor : Floor.NONE,
                         waits ? unproven : List.of(),
-                        value)
+                        value,
+                        history)
                 .withMinIsr(value);
     }
 

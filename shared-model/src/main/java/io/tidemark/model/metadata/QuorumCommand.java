@@ -276,7 +276,9 @@ public sealed interface QuorumCommand {
             REPORT,
             CANCEL,
             /** Asks that the first other member of the list leads, and that the sender leaves the ISR (B25). */
-            HAND_OVER
+            HAND_OVER,
+            /** Asks that the first of the two listed replicas leads, because it has records that the sender lacks (B26). */
+            LONGER_LOG
         }
 
         /** The reason of a proposal that removes a slow replica. */

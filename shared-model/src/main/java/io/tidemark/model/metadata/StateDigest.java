@@ -60,6 +60,14 @@ final class StateDigest {
         put(hasher, partition.adding());
         put(hasher, partition.removing());
         partition.unproven().forEach(report -> put(hasher, report));
+        if (partition.history().uncommittedFrom() >= 0) {
+            hasher.putInt(partition.history().uncommittedFrom());
+        }
+        for (LeaderHistory.Election election : partition.history().elections()) {
+            hasher.putInt(election.epoch())
+                    .putInt(election.leader())
+                    .putInt(election.basis().ordinal());
+        }
         return hasher.hash().asLong();
     }
 

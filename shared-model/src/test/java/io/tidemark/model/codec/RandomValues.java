@@ -105,7 +105,8 @@ final class RandomValues {
                     state.removing(),
                     state.floor(),
                     state.unproven(),
-                    0);
+                    0,
+                    state.history());
         } else if (raw.isSealed()) {
             Class<?>[] kinds = raw.getPermittedSubclasses();
             return value(kinds[random.nextInt(kinds.length)], owner);

@@ -1,0 +1,56 @@
+package io.tidemark.broker.health;
+
+import io.tidemark.broker.log.LogName;
+import io.tidemark.broker.log.SetAsideRecords;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Describes the records that this broker has set aside (B27), for {@code /problems} and {@code /why}. Reads the disk. */
+public record SetAsideReport(SetAsideRecords records) {
+
+    /** Returns one line for each range, starting with the name of its partition and a colon. */
+    public List<String> problems() {
+        try {
+            return records.list().stream()
+                    .map(range -> range.log() + ": " + words(range))
+                    .toList();
+        } catch (IOException e) {
+            return List.of("cannot look for records that were set aside in " + records.root() + ": " + e);
+        }
+    }
+
+    List<String> words(LogName log) {
+        return of(log).stream().map(SetAsideReport::words).toList();
+    }
+
+    List<Map<String, Object>> json(LogName log) {
+        return of(log).stream().map(SetAsideReport::json).toList();
+    }
+
+    private List<SetAsideRecords.Range> of(LogName log) {
+        try {
+            return records.list().stream()
+                    .filter(range -> range.log().equals(log))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String words(SetAsideRecords.Range range) {
+        return "the records at the " + range.offsets()
+                + " may have been acknowledged, but the leader lacks them. They were set aside in " + range.directory()
+                + "; produce them again if they are needed, then delete that directory. See docs/OPERATIONS.md";
+    }
+
+    private static Map<String, Object> json(SetAsideRecords.Range range) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("firstOffset", range.offsets().from());
+        fields.put("lastOffset", range.offsets().to() - 1);
+        fields.put("directory", range.directory().toString());
+        return fields;
+    }
+}

@@ -1,0 +1,115 @@
+package io.tidemark.model.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The fold derives the elections of a partition with the replicas 1 to 3 and a min ISR of 2. */
+@Tag("core")
+class LeaderHistoryTest {
+    private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);
+
+    private ClusterImage image = ClusterImage.EMPTY;
+
+    private void begin(int level) {
+        fold(
+                new MetadataRecord.LevelFinalized(level),
+                new MetadataRecord.ConfigSet(ConfigResource.CLUSTER_DEFAULT, ClusterImage.MIN_ISR_KEY, "2"),
+                new MetadataRecord.TopicCreated("t", ID.topicId()),
+                new MetadataRecord.PartitionCreated(PartitionState.created(ID, List.of(1, 2, 3), List.of(1, 2, 3), 1)));
+    }
+
+    private void fold(MetadataRecord... records) {
+        image = image.apply(
+                image.index() + 1,
+                new MetadataEntry(
+                        image.tip(),
+                        0,
+                        new MetadataEntry.Cause("Test", -1, -1, "", ""),
+                        List.of(records),
+                        new QuorumReply.Done()));
+    }
+
+    private void change(Integer leader, List<Integer> isr, boolean unclean, boolean longerLog) {
+        fold(new PartitionChanged(ID, leader, isr, null, null, unclean, null, null, null, null, null, longerLog));
+    }
+
+    private void elect(Integer leader, Integer... isr) {
+        change(leader, List.of(isr), false, false);
+    }
+
+    private LeaderHistory history() {
+        return image.partition(ID).history();
+    }
+
+    @Test
+    void nothingIsDerivedThatAReleasedVersionCannotRead() {
+        begin(MetadataLevel.LOG_COMPARISON - 1);
+        elect(-1);
+        elect(2, 2);
+        assertThat(history()).isEqualTo(LeaderHistory.NONE);
+    }
+
+    @Test
+    void electionsFromTheIsrOpenNoComparison() {
+        begin(MetadataLevel.LOG_COMPARISON);
+        elect(2, 2, 3);
+        elect(2, 2, 3);
+        elect(3, 3);
+        assertThat(List.of(0, 1, 2, 3)).map(history()::leaderOf).containsExactly(1, 2, 2, 3);
+        assertThat(history().comparedBefore()).isEqualTo(-1);
+    }
+
+    @Test
+    void recordsAreUncommittedFromTheFirstElectionUntilTheIsrReachesTheMinIsr() {
+        begin(MetadataLevel.LOG_COMPARISON);
+        elect(-1);
+        elect(1, 1);
+        change(2, List.of(2), false, true);
+        assertThat(history().comparedBefore()).isEqualTo(2);
+        assertThat(history().gaveWaySince(1, 0)).isTrue();
+        assertThat(history().prevailedSince(1, 0)).isFalse();
+        assertThat(history().prevailedSince(2, 0)).isTrue();
+
+        elect(null, 2, 1);
+        elect(null, 2);
+        assertThat(history().uncommittedFrom()).isEqualTo(-1);
+        assertThat(history().comparedBefore()).isEqualTo(3);
+    }
+
+    @Test
+    void lowerMinIsrMakesRecordsCommittable() {
+        begin(MetadataLevel.LOG_COMPARISON);
+        elect(-1);
+        elect(1, 1);
+        fold(new MetadataRecord.ConfigSet(ConfigResource.topic("t"), ClusterImage.MIN_ISR_KEY, "1"));
+        assertThat(history().uncommittedFrom()).isEqualTo(-1);
+    }
+
+    @Test
+    void uncleanElectionEndsTheComparison() {
+        begin(MetadataLevel.LOG_COMPARISON);
+        elect(-1);
+        elect(1, 1);
+        change(3, List.of(3), true, false);
+        assertThat(history().comparedBefore()).isEqualTo(-1);
+        assertThat(history().cleanSince(2)).isFalse();
+        assertThat(history().cleanSince(3)).isTrue();
+    }
+
+    @Test
+    void oldElectionsAreForgotten() {
+        begin(MetadataLevel.LOG_COMPARISON);
+        for (int epoch = 1; epoch <= 100; epoch++) {
+            elect(1 + epoch % 3, 1, 2, 3);
+        }
+        assertThat(history().elections()).hasSize(8);
+        assertThat(history().leaderOf(92)).isEqualTo(PartitionState.NO_LEADER);
+        assertThat(history().leaderOf(100)).isEqualTo(2);
+    }
+}
