@@ -3,18 +3,22 @@ package io.tidemark.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.config.QuorumRpc;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.Uuids;
+import io.tidemark.quorum.TestNodes;
 import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.NodeFiles;
+import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +36,10 @@ class SnapshotDamageTest {
     private Path folder;
 
     private QuorumHarness quorum;
+    /** Of the controller that was started last. */
+    private QuorumSettings settings;
+    /** Null unless the quorum has TLS. */
+    private TestNodes nodes;
 
     private interface Damage {
         void to(Path snapshot) throws IOException;
@@ -40,6 +48,9 @@ class SnapshotDamageTest {
     @AfterEach
     void nothingFailed() {
         quorum.close();
+        if (nodes != null) {
+            nodes.close();
+        }
         assertThat(quorum.failures()).isEmpty();
     }
 
@@ -51,17 +62,31 @@ class SnapshotDamageTest {
                 snapshot -> Files.write(snapshot, new byte[0]),
                 snapshot -> Files.write(KeyframeFile.digestOf(snapshot), new byte[] {-1, -2}),
                 snapshot -> Files.delete(KeyframeFile.digestOf(snapshot)),
-                Files::delete,
-                snapshot -> empty(snapshot.getParent()));
+                Files::delete);
+        writeAndPurge();
+        writeAndPurge();
+        long producerIds = quorum.converged().nextProducerId();
+        quorum.kill(ONLY);
+        Path snapshot = latest(ONLY);
+        SnapshotStore store = new SnapshotStore(snapshot.getParent());
+        AppliedState sound = store.load();
         for (Damage damage : damages) {
-            writeAndPurge();
-            long producerIds = quorum.converged().nextProducerId();
-            quorum.kill(ONLY);
-            damage.to(latest(ONLY));
-            quorum.startNode(ONLY);
-            assertThat(quorum.leader().image().nextProducerId()).isEqualTo(producerIds);
-            assertSound(ONLY);
+            damage.to(snapshot);
+            SnapshotRepair.run(settings);
+            AppliedState rebuilt = store.load();
+            assertThat(rebuilt.index()).isEqualTo(sound.index());
+            assertThat(rebuilt.term()).isEqualTo(sound.term());
+            assertThat(rebuilt.image().digest()).isEqualTo(sound.image().digest());
         }
+        flipABit(snapshot);
+        quorum.startNode(ONLY);
+        assertSound(ONLY);
+
+        quorum.kill(ONLY);
+        empty(snapshot.getParent());
+        quorum.startNode(ONLY);
+        assertThat(quorum.leader().image().nextProducerId()).isEqualTo(producerIds);
+        assertSound(ONLY);
     }
 
     @Test
@@ -80,6 +105,7 @@ class SnapshotDamageTest {
 
     @Test
     void stateComesFromAnotherControllerIfTheOwnFilesLackIt() throws Exception {
+        nodes = QuorumHarness.RPC == QuorumRpc.GRPC ? new TestNodes(folder) : null;
         start(3);
         writeAndPurge();
         int damaged = quorum.follower().nodeId();
@@ -126,22 +152,32 @@ class SnapshotDamageTest {
                 id -> new ScriptedDecisions(),
                 QuorumHarness.RPC,
                 NodeClock.SYSTEM,
-                QuorumFaultTest.PURGING);
+                this::adjusted);
         QuorumCommand.NewTopic topic =
                 new QuorumCommand.NewTopic("orders", 1, 1, List.of(), Map.of("retention.ms", RETENTION));
-        try (HarnessClient client = new HarnessClient(quorum)) {
+        try (HarnessClient client = new HarnessClient(quorum, identity(ONLY))) {
             client.submit(new QuorumCommand.CreateTopics(List.of(topic), false, "me"));
         }
+    }
+
+    private QuorumSettings adjusted(QuorumSettings usual) {
+        settings = QuorumHarness.securing(id -> new QuorumSettings.Security(identity(id), Map.of()))
+                .apply(QuorumFaultTest.PURGING.apply(usual));
+        return settings;
+    }
+
+    private Optional<NodeIdentity> identity(int id) {
+        return Optional.ofNullable(nodes).map(issuer -> issuer.controller(id));
     }
 
     /** Fills more than one log file. */
     private void write() throws IOException {
         Map<String, String> large = Map.of("filler", "x".repeat(2_500));
-        try (HarnessClient client = new HarnessClient(quorum)) {
+        try (HarnessClient client = new HarnessClient(quorum, identity(ONLY))) {
             for (int i = 0; i < 4; i++) {
                 QuorumCommand.NewTopic topic = new QuorumCommand.NewTopic(Uuids.random(), 1, 1, List.of(), large);
                 client.submit(new QuorumCommand.CreateTopics(List.of(topic), false, "me"));
-                client.submit(new QuorumCommand.AllocateProducerIds(1, 1));
+                quorum.order(new QuorumCommand.AllocateProducerIds(1, 1));
             }
         }
     }
