@@ -38,6 +38,7 @@ final class Checks implements Controllers.Observer {
     private final Map<PartitionHost, Outline> outlines = new IdentityHashMap<>();
     private final MetadataChecks metadata = new MetadataChecks();
     private final ReplicaChecks replicas;
+    private final RestoreChecks restores;
     private final Map<PartitionId, PartitionHistory> histories = new TreeMap<>();
     private final Map<PartitionHost, ReplicaChecks.Before> before = new HashMap<>();
     private ClusterImage newest = ClusterImage.EMPTY;
@@ -46,6 +47,11 @@ final class Checks implements Controllers.Observer {
     Checks(Simulation sim) {
         this.sim = sim;
         this.replicas = new ReplicaChecks(sim, this);
+        this.restores = new RestoreChecks(sim);
+    }
+
+    RestoreChecks restores() {
+        return restores;
     }
 
     /** Returns the first violation; null as long as everything holds. */
@@ -233,6 +239,10 @@ final class Checks implements Controllers.Observer {
         if (cause instanceof IOException) {
             return;
         }
+        if (message.contains("They were set aside in")) {
+            restores.setAside(message);
+            return;
+        }
         StringWriter trace = new StringWriter();
         if (cause != null) {
             cause.printStackTrace(new PrintWriter(trace));
@@ -250,6 +260,7 @@ final class Checks implements Controllers.Observer {
         state.isr().stream()
                 .filter(member -> member != state.leader() && !replicas.lossy(member))
                 .forEach(history::joined);
+        restores.committed(state, replicas::lossy);
         replicas.seats(state);
     }
 }

@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -29,6 +30,10 @@ final class FaultAtlas {
 
     /** True if that machine may lose its data, or the cluster's trust in it. */
     boolean mayLose(int broker) {
+        if (sim.checks().restores().inDoubt()) {
+            // The ISR and the ELR do not say who has the records.
+            return false;
+        }
         ClusterImage image = sim.controllers().newest();
         suspects.keySet().removeIf(other -> registeredSince(image, other));
         for (TopicState topic : image.topics().values()) {
@@ -46,6 +51,24 @@ final class FaultAtlas {
             }
         }
         return true;
+    }
+
+    /**
+     * True if the snapshot of a running broker may replace its directory: every partition has another replica that keeps
+     * its records until the cluster has noticed the loss.
+     */
+    boolean mayRestore(int broker) {
+        return mayLose(broker)
+                && suspects.keySet().stream().allMatch(suspect -> suspect == broker)
+                && sim.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .noneMatch(
+                                state -> state.reassigning() || state.replicas().equals(List.of(broker)));
+    }
+
+    /** Returns false after such a restore: a reassignment could remove the only replica that has the records. */
+    boolean mayReassign() {
+        return !sim.checks().restores().inDoubt();
     }
 
     /**

@@ -169,24 +169,29 @@ public final class Machine {
     /** Copies the data directory of a stopped machine. If there is a copy already, replaces the directory with it. */
     void copyOrRestore() {
         if (copy == null) {
-            Runnable files = disk.copy();
-            Runnable entries = index.copy();
-            Map<PartitionId, Long> deleted = new HashMap<>();
-            sim.checks().histories().forEach((partition, history) -> deleted.put(partition, history.deletedAt(id)));
-            copy = () -> {
-                files.run();
-                entries.run();
-                sim.checks()
-                        .histories()
-                        .forEach((partition, history) -> history.replaced(id, deleted.getOrDefault(partition, 0L)));
-            };
-            sim.trace().note("copied", id);
+            copy = copy();
         } else {
             copy.run();
             copy = null;
+        }
+    }
+
+    /** Copies the data directory as it is now. The returned task puts the copy back; no process may run then. */
+    Runnable copy() {
+        Runnable files = disk.copy();
+        Runnable entries = index.copy();
+        Map<PartitionId, Long> deleted = new HashMap<>();
+        sim.checks().histories().forEach((partition, history) -> deleted.put(partition, history.deletedAt(id)));
+        sim.trace().note("copied", id);
+        return () -> {
+            files.run();
+            entries.run();
+            sim.checks()
+                    .histories()
+                    .forEach((partition, history) -> history.replaced(id, deleted.getOrDefault(partition, 0L)));
             damagedAt = sim.queue().now();
             sim.trace().note("restored", id);
-        }
+        };
     }
 
     boolean hasCopy() {

@@ -79,6 +79,23 @@ class ManySeedsTest {
         assertThat(removed).as("records that compaction has removed").isGreaterThan(1_000);
     }
 
+    /** B26, B27, together with slow replicas, transactions and compaction. */
+    @Test
+    void restoredSnapshotsLoseNothingSilently() {
+        int gaveWay = 0;
+        int tooLate = 0;
+        for (long seed = Mix.FIRST_SEED; seed < Mix.FIRST_SEED + 12; seed++) {
+            Simulation simulation = errors.watch(seed);
+            assertThat(simulation.run(0).breach())
+                    .as("scripts/dev/sim.sh --seed %d", seed)
+                    .isNull();
+            gaveWay += simulation.checks().restores().gaveWay;
+            tooLate += simulation.checks().restores().tooLate;
+        }
+        assertThat(gaveWay).as("leaders that gave way to a longer log").isPositive();
+        assertThat(tooLate).as("partitions whose records were given up").isPositive();
+    }
+
     @Test
     void aSeedHappensTheSameWayTwice() {
         for (long seed = 5_001; seed < 5_006; seed++) {

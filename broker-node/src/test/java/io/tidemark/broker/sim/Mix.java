@@ -6,8 +6,9 @@ package io.tidemark.broker.sim;
  *
  * @param slow true if machines become slow, and leaders look for slow replicas
  * @param compacted true if the topics of the clients are compacted
+ * @param snapshots true if copies of running brokers are restored
  */
-record Mix(boolean slow, boolean transactions, boolean compacted) {
+record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapshots) {
     static final long FIRST_SEED = 7_000_000_000L;
 
     /** Returns null for the seeds below {@link #FIRST_SEED}. */
@@ -16,7 +17,7 @@ record Mix(boolean slow, boolean transactions, boolean compacted) {
             return null;
         }
         Chance chance = new Chance(seed * 0xD1B54A32D192ED03L).fork();
-        return new Mix(chance.oneIn(2), chance.oneIn(2), chance.oneIn(2));
+        return new Mix(chance.oneIn(2), chance.oneIn(2), chance.oneIn(2), chance.oneIn(2));
     }
 
     /** Adapts the drawn profile to these features. Transactions replace most other clients in two of three seeds. */

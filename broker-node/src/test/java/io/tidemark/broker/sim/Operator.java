@@ -58,6 +58,10 @@ final class Operator {
         return sim.queue().now() >= topicSyncedFrom;
     }
 
+    FaultAtlas atlas() {
+        return atlas;
+    }
+
     boolean healing() {
         return healing;
     }
@@ -271,7 +275,7 @@ final class Operator {
                 }
             }
             case REASSIGNMENT -> {
-                if (sim.topic() != null) {
+                if (sim.topic() != null && atlas.mayReassign()) {
                     reassign(anyPartition());
                 }
             }

@@ -60,6 +60,7 @@ final class PartitionHistory {
     private PartitionState state;
     private final TreeMap<Integer, Boolean> underMinIsr = new TreeMap<>();
     private final Map<Integer, Long> epochsSince = new HashMap<>();
+    private final Map<Integer, Integer> leaders = new HashMap<>();
     private int leaderEpoch = -1;
     private Process leader;
     private int losses;
@@ -134,6 +135,10 @@ final class PartitionHistory {
     /** Records that a client is about to request the deletion of all records below that offset. */
     void mayDelete(long below) {
         deletedBelow = Math.max(deletedBelow, below);
+    }
+
+    long deletedBelow() {
+        return deletedBelow;
     }
 
     /** R3.26: records that this request succeeded. */
@@ -270,6 +275,7 @@ final class PartitionHistory {
     void led(Process process, int epoch, long logStart) {
         leaderEpoch = epoch;
         leader = process;
+        leaders.put(epoch, process.id());
         takesOver(process.id(), logStart);
     }
 
@@ -282,6 +288,11 @@ final class PartitionHistory {
         if (known != null && logStart < deletedTo) {
             deletedTo = Math.min(deletedTo, known);
         }
+    }
+
+    /** Returns the broker that has led in that epoch; -1 if none has. */
+    int leaderOf(int epoch) {
+        return leaders.getOrDefault(epoch, -1);
     }
 
     int leaderEpoch() {

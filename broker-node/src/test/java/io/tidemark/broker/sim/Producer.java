@@ -231,10 +231,10 @@ final class Producer {
 
     /**
      * Returns true if earlier batches may be lost, which makes the next ones out of order: after acks=0 or acks=1, or
-     * an unclean election.
+     * an unclean election, or a restore that was noticed too late.
      */
     private boolean forgiven() {
-        return acks != -1 || history().losses() > 0;
+        return acks != -1 || history().losses() > 0 || sim.checks().restores().mayBeTooLate(partition);
     }
 
     /** I2, I3: an acknowledged batch was exposed at that offset with that content. */

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Checks every replica after every turn of its loop: R1.4, I1, I3, I4, I6 to I10, I13, I14, R2.41. */
 final class ReplicaChecks {
@@ -98,6 +100,7 @@ final class ReplicaChecks {
             leads(process, host, replica, replicaKnown, history, before);
         }
         exposes(process, host, replica, replicaKnown, history, before);
+        checks.restores().seen(process.id(), host, replicaKnown.content);
         if (sim.compacts(host.name().topic())) {
             compacted(process, host, replicaKnown, history);
         }
@@ -254,19 +257,12 @@ final class ReplicaChecks {
             throw new Violation("I7", describe(process, host) + ": broker " + other + " has led in that epoch");
         }
         if (replica.state().recovering() && epoch > history.leaderEpoch()) {
-            PartitionHistory.Batch across = history.exposedAcross(replica.logStart());
-            long common =
-                    across != null && across.equals(one.content.at(across.base())) ? across.next() : replica.logStart();
-            for (PartitionHistory.Batch batch : history.exposed(common, Long.MAX_VALUE)) {
-                if (!batch.equals(one.content.at(batch.base()))) {
-                    break;
-                }
-                common = batch.next();
-            }
+            long common = common(one, replica.logStart(), history);
             // Do this even if nothing is missing so far: a former leader may not know of the election yet, and expose
             // more.
             sim.trace().note("records given up", host.id().partition(), common, history.end());
             history.givenUp(epoch, common, sim.queue().now());
+            checks.restores().uncleanElection(host.id());
             // Its log may continue with batches that an earlier election lost: from now on they are exposed again.
             one.exposedTo = Math.min(one.exposedTo, common);
         }
@@ -276,14 +272,51 @@ final class ReplicaChecks {
         }
     }
 
+    /** Returns the offset up to which a log that begins at {@code logStart} has the exposed batches. */
+    private static long common(Known one, long logStart, PartitionHistory history) {
+        PartitionHistory.Batch across = history.exposedAcross(logStart);
+        long common = across != null && across.equals(one.content.at(across.base())) ? across.next() : logStart;
+        for (PartitionHistory.Batch batch : history.exposed(common, Long.MAX_VALUE)) {
+            if (!batch.equals(one.content.at(batch.base()))) {
+                break;
+            }
+            common = batch.next();
+        }
+        return common;
+    }
+
+    /** Returns the replicas whose logs had the last exposed batch when they last ran. */
+    private Set<Integer> complete(PartitionHistory history) {
+        PartitionHistory.Batch last = history.lastExposed();
+        Set<Integer> complete = new TreeSet<>();
+        for (int broker : history.state().replicas()) {
+            Known one = known.get(new Place(broker, history.id()));
+            if (one != null
+                    && last.equals(one.content.at(last.base()))
+                    && !checks.restores().mayLack(broker, history.id())) {
+                complete.add(broker);
+            }
+        }
+        return complete;
+    }
+
     /**
      * Checks that a leader has all exposed batches. Those below its log start, now or after a crash, do not count: no
      * client reads them.
      */
-    private static void hasAll(String who, Known one, Replica replica, PartitionHistory history) {
+    private void hasAll(String who, Known one, Replica replica, PartitionHistory history) {
         if (history.lastExposed() == null) {
             return;
         }
+        if (checks.restores().mayLack(one.process.id(), history.id())) {
+            long common = common(one, replica.logStart(), history);
+            if (common < history.end()) {
+                checks.restores()
+                        .shortLeader(new MissingRecords(history, one.process.id(), common), history, complete(history));
+                return;
+            }
+        }
+        checks.restores().completeLeader(history.id());
         if (one.content.end() < history.end()) {
             throw new Violation("I3", who + " leads without what was exposed up to " + history.end());
         }
@@ -347,6 +380,9 @@ final class ReplicaChecks {
                 }
                 break;
             }
+            if (epoch >= 0 && epoch == history.leaderEpoch()) {
+                checks.restores().leaderExposes(history, batch);
+            }
             history.exposes(process.id(), led || replica.leads(), known, batch);
             one.exposedTo = batch.next();
         }
@@ -392,14 +428,17 @@ final class ReplicaChecks {
     void seats(PartitionState state) {
         PartitionHistory history = checks.history(state.id());
         PartitionHistory.Batch last = history.lastExposed();
-        if (last == null || state.recovering()) {
+        if (last == null || state.recovering() || checks.restores().mayBeTooLate(state.id())) {
             // Only the new leader knows which records the unclean election has lost.
             return;
         }
         for (int member : state.replicas()) {
             boolean seated = state.isr().contains(member) || state.elr().contains(member);
             // An ELR member that waits for the floor is not known to have all records (B1).
-            if (!seated || state.waitsForFloor(member) || lossy(member)) {
+            if (!seated
+                    || state.waitsForFloor(member)
+                    || lossy(member)
+                    || checks.restores().mayLack(member, state.id())) {
                 continue;
             }
             PartitionHost host = hostOf(member, state.id());

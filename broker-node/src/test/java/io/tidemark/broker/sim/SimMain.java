@@ -53,6 +53,10 @@ public final class SimMain {
         long deleted = 0;
         long slowestRest = 0;
         long done = 0;
+        long restored = 0;
+        long gaveWay = 0;
+        long tooLate = 0;
+        long unnoticed = 0;
         TransactionTally transactions = new TransactionTally();
         List<Long> failed = new ArrayList<>();
         for (long seed = first; minutes > 0 ? minutes(start) < minutes : done < count; seed++) {
@@ -60,6 +64,10 @@ public final class SimMain {
             Simulation.Outcome outcome = simulation.run(lastEvents);
             transactions.add(simulation);
             done++;
+            restored += simulation.checks().restores().restored;
+            gaveWay += simulation.checks().restores().gaveWay;
+            tooLate += simulation.checks().restores().tooLate;
+            unnoticed += simulation.checks().restores().unnoticed;
             events += outcome.events();
             faults += outcome.faults();
             acknowledged += outcome.acknowledged();
@@ -89,6 +97,11 @@ public final class SimMain {
             }
         }
         transactions.lines().forEach(System.out::println);
+        if (restored > 0) {
+            System.out.printf(
+                    "%d snapshots restored; %d leaders without all records gave way, %d times it was too late, %d of them unnoticed%n",
+                    restored, gaveWay, tooLate, unnoticed);
+        }
         double seconds = (System.nanoTime() - start) / 1e9;
         System.out.printf(
                 "%s: %d seeds from %d, %d failed%s; %d events, %d faults, %d batches acknowledged, %d unclean elections, "

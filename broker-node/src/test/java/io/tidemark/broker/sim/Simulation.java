@@ -325,6 +325,9 @@ final class Simulation {
         if (slows()) {
             new SlowMachines(this, chance.fork()).next();
         }
+        if (mix != null && mix.snapshots()) {
+            new Snapshots(this, chance.fork(), operator.atlas()).next();
+        }
         until(healAt);
         operator.heal();
         until(healAt + WRITE_AFTER_HEAL);

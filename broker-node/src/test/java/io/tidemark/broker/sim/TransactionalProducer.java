@@ -192,7 +192,9 @@ final class TransactionalProducer {
         TransactionScan scan = checks.scan(target.id());
         // R5.31: a replica does not know the sequences of deleted batches, and lets an old client begin with any.
         boolean forgotten = scan.highestStart() > 0 || !requests.newClient();
-        if (scan.intact() && !(error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && forgotten)) {
+        if (scan.intact()
+                && !sim.checks().restores().mayBeTooLate(scan.history.id())
+                && !(error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && forgotten)) {
             checkFenced(error);
         }
     }

@@ -1,0 +1,44 @@
+package io.tidemark.broker.sim;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The exposed batches that a leader lacks after a restore, and which replicas must keep them if they are given up (B27). */
+final class MissingRecords {
+    /** A replica as it last was before it truncated these batches. */
+    private record Holder(LogContent content, long highWatermark) {
+        boolean has(PartitionHistory.Batch batch) {
+            return batch.equals(content.at(batch.base()));
+        }
+    }
+
+    final long from;
+    final List<PartitionHistory.Batch> batches;
+    private final List<PartitionHistory.Batch> writtenByLeader;
+    private final Map<Integer, Holder> holders = new HashMap<>();
+
+    MissingRecords(PartitionHistory history, int leader, long from) {
+        this.from = from;
+        this.batches = history.exposed(from, history.end());
+        this.writtenByLeader = batches.stream()
+                .filter(batch -> history.leaderOf(batch.epoch()) == leader)
+                .toList();
+    }
+
+    /** Receives a replica after each turn. */
+    void seen(int broker, LogContent content, long highWatermark) {
+        Holder holder = new Holder(content, highWatermark);
+        if (batches.stream().anyMatch(holder::has)) {
+            holders.put(broker, holder);
+        }
+    }
+
+    /** True if a replica with this batch can tell that the leader has lost records. */
+    boolean mustBeKept(PartitionHistory.Batch batch) {
+        return holders.values().stream()
+                .anyMatch(holder -> holder.has(batch)
+                        && (holder.highWatermark > from
+                                || writtenByLeader.stream().anyMatch(holder::has)));
+    }
+}

@@ -1,0 +1,216 @@
+package io.tidemark.broker.sim;
+
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Checks that no exposed record is lost silently after the snapshot of a running broker was restored.
+ *
+ * <p>The cluster cannot know that this broker lacks records, so it may stay in the ELR and be elected. It is then a
+ * <em>short leader</em>, and must give way to a replica that has them. It may be too late for that only if another replica
+ * without them has joined its ISR, or if it has waited for the lag limit with a min ISR of 1 (B26). The records are then given up, and must be in the files that some replica has set
+ * aside. A partition is in doubt from the restore until its ISR is full again.
+ */
+final class RestoreChecks {
+    /** What is known of a partition in doubt. */
+    private static final class Doubt {
+        /** The restored broker, and those that have joined the ISR of a short leader. */
+        final Set<Integer> behind = new HashSet<>();
+
+        /** The exposed batches that the latest leader lacks; null if it has all. */
+        MissingRecords missing;
+
+        /** The replicas that had all exposed records when the short leader took over. */
+        Set<Integer> complete = Set.of();
+
+        /** When it took over, in microseconds. */
+        long shortSince;
+
+        /** True once a replica without all exposed records has joined the ISR of a short leader. */
+        boolean joinedByShort;
+
+        /** True once a short leader has had a min ISR of 1. */
+        boolean alone;
+
+        final List<MissingRecords> givenUp = new ArrayList<>();
+    }
+
+    /** How many snapshots were restored, how many short leaders gave way, and how often it was too late for that. */
+    int restored;
+
+    int gaveWay;
+    int tooLate;
+
+    /** How often records were lost of which no replica could tell that they were committed. */
+    int unnoticed;
+
+    private final Simulation sim;
+    private final Map<PartitionId, Doubt> doubts = new TreeMap<>();
+
+    RestoreChecks(Simulation sim) {
+        this.sim = sim;
+    }
+
+    /** Records that a snapshot replaces the directory of that broker. */
+    void restored(int broker) {
+        restored++;
+        for (TopicState topic : sim.topics()) {
+            for (PartitionState state : topic.partitions()) {
+                if (state.replicas().contains(broker)) {
+                    doubts.computeIfAbsent(state.id(), id -> new Doubt()).behind.add(broker);
+                }
+            }
+        }
+    }
+
+    /** True while any partition is in doubt. */
+    boolean inDoubt() {
+        doubts.keySet().removeIf(id -> sim.checks().history(id).deleted());
+        return !doubts.isEmpty();
+    }
+
+    /** True if the broker may lack exposed records although it is in the ISR or ELR. */
+    boolean mayLack(int broker, PartitionId id) {
+        Doubt doubt = doubts.get(id);
+        return doubt != null && doubt.behind.contains(broker);
+    }
+
+    /** True if complete replicas may already have set their records aside, and truncated. */
+    boolean mayBeTooLate(PartitionId id) {
+        Doubt doubt = doubts.get(id);
+        if (doubt == null || doubt.missing == null) {
+            return false;
+        }
+        long waitedMs = (sim.queue().now() - doubt.shortSince) / 1_000;
+        return doubt.joinedByShort || (doubt.alone && waitedMs >= sim.profile().lagTimeMaxMs() - 1);
+    }
+
+    /** Records that the latest leader lacks exposed records. */
+    void shortLeader(MissingRecords missing, PartitionHistory history, Set<Integer> complete) {
+        Doubt doubt = doubts.get(history.id());
+        if (doubt.missing == null) {
+            sim.trace().note("short leader", history.id().partition(), missing.from, complete.toString());
+            doubt.complete = complete;
+            doubt.shortSince = sim.queue().now();
+        }
+        doubt.missing = missing;
+        joined(doubt, history.state());
+    }
+
+    /** Receives each replica after each turn. */
+    void seen(int broker, PartitionHost host, LogContent content) {
+        Doubt doubt = doubts.get(host.id());
+        if (doubt != null) {
+            Stream.concat(doubt.givenUp.stream(), Stream.ofNullable(doubt.missing))
+                    .forEach(missing ->
+                            missing.seen(broker, content, host.replica().highWatermark()));
+        }
+    }
+
+    /** Records that the latest leader has all exposed records. */
+    void completeLeader(PartitionId id) {
+        Doubt doubt = doubts.get(id);
+        if (doubt != null && doubt.missing != null) {
+            doubt.missing = null;
+            gaveWay++;
+        }
+    }
+
+    /** Records an unclean election, which announces its losses and ends the promises for this restore. */
+    void uncleanElection(PartitionId id) {
+        doubts.remove(id);
+    }
+
+    /** Called before the latest leader exposes a batch. */
+    void leaderExposes(PartitionHistory history, PartitionHistory.Batch batch) {
+        Doubt doubt = doubts.get(history.id());
+        if (doubt != null && doubt.missing != null && batch.base() >= doubt.missing.from) {
+            giveUp(doubt, history);
+        }
+    }
+
+    /** B27: called when a broker reports that it has set records aside, which takes a loss of data somewhere. */
+    void setAside(String message) {
+        sim.trace().note("set aside", message);
+        // A leader that gives way keeps what it has acknowledged with acks=1, whatever made its log shorter.
+        if (!message.contains("this broker led with them")
+                && IntStream.rangeClosed(1, sim.profile().brokers())
+                        .allMatch(id -> sim.machine(id).powerLostAt() < 0)) {
+            sim.checks().breached(new Violation("set aside", "no broker has lost data, but " + message));
+        }
+    }
+
+    /** Receives each new state of a partition. */
+    void committed(PartitionState state, IntPredicate lossy) {
+        Doubt doubt = doubts.get(state.id());
+        if (doubt == null) {
+            return;
+        }
+        joined(doubt, state);
+        if (state.isr().containsAll(state.replicas())
+                && state.replicas().stream().noneMatch(lossy::test)) {
+            PartitionHistory history = sim.checks().history(state.id());
+            if (doubt.missing != null) {
+                giveUp(doubt, history);
+            }
+            checkSetAside(doubt, history);
+            doubts.remove(state.id());
+        }
+    }
+
+    private void joined(Doubt doubt, PartitionState state) {
+        // A short leader may give way to a log that is longer, but not complete either.
+        if (doubt.missing != null && state.hasLeader() && !doubt.complete.contains(state.leader())) {
+            doubt.behind.addAll(state.isr());
+            doubt.alone |= state.minIsr() == 1;
+            doubt.joinedByShort |=
+                    state.isr().stream().anyMatch(id -> id != state.leader() && !doubt.complete.contains(id));
+        }
+    }
+
+    private void giveUp(Doubt doubt, PartitionHistory history) {
+        if (!mayBeTooLate(history.id())) {
+            throw new Violation(
+                    "longer log leads",
+                    history.state() + " goes on without the exposed records from " + doubt.missing.from + " to "
+                            + history.end() + ", which " + doubt.complete + " had");
+        }
+        tooLate++;
+        sim.trace().note("too late", history.id().partition(), doubt.missing.from, history.end());
+        doubt.givenUp.add(doubt.missing);
+        history.givenUp(history.leaderEpoch(), doubt.missing.from, sim.queue().now());
+        doubt.missing = null;
+    }
+
+    private void checkSetAside(Doubt doubt, PartitionHistory history) {
+        if (doubt.givenUp.isEmpty()) {
+            return;
+        }
+        String topic = sim.checks().newest().topic(history.id().topicId()).name();
+        SetAsideFiles files = new SetAsideFiles(sim, topic, history.id());
+        for (MissingRecords missing : doubt.givenUp) {
+            List<PartitionHistory.Batch> lost = missing.batches.stream()
+                    .filter(batch -> batch.next() > history.deletedBelow())
+                    .filter(batch -> !batch.equals(history.exposedAt(batch.base())) && !files.have(batch))
+                    .toList();
+            for (PartitionHistory.Batch batch : lost) {
+                if (missing.mustBeKept(batch)) {
+                    throw new Violation(
+                            "set aside", "no replica has kept " + batch + " of " + history.state() + ": " + files);
+                }
+            }
+            unnoticed += lost.isEmpty() ? 0 : 1;
+        }
+    }
+}

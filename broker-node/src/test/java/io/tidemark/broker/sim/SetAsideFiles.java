@@ -1,0 +1,55 @@
+package io.tidemark.broker.sim;
+
+import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.model.PartitionId;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads the batches of one partition that the brokers have set aside (B27), directly from their files. */
+final class SetAsideFiles {
+    private final boolean compacted;
+    private final List<BatchHeader> batches = new ArrayList<>();
+    private final List<String> directories = new ArrayList<>();
+
+    SetAsideFiles(Simulation sim, String topic, PartitionId id) {
+        this.compacted = sim.compacts(topic);
+        Path ofTopic = Path.of("set-aside", topic);
+        for (int broker = 1; broker <= sim.profile().brokers(); broker++) {
+            Machine machine = sim.machine(broker);
+            for (String range : machine.names(ofTopic)) {
+                if (range.startsWith(id.partition() + "." + id.topicId() + ".") && !range.endsWith(".tmp")) {
+                    Path directory = ofTopic.resolve(range);
+                    directories.add("broker " + broker + " " + directory);
+                    machine.names(directory).forEach(name -> read(machine.file(directory.resolve(name))));
+                }
+            }
+        }
+    }
+
+    private void read(ByteBuffer file) {
+        for (int at = 0; at < file.limit(); ) {
+            BatchHeader header = BatchHeader.read(file, at);
+            if (!BatchHeader.checksumMatches(file, at, header.sizeInBytes())) {
+                throw new Violation("set aside", directories.get(directories.size() - 1) + " is damaged at " + header);
+            }
+            batches.add(header);
+            at += header.sizeInBytes();
+        }
+    }
+
+    /** True if a file has this batch, or what compaction has made of it. */
+    boolean have(PartitionHistory.Batch wanted) {
+        return batches.stream()
+                .anyMatch(batch -> batch.leaderEpoch() == wanted.epoch()
+                        && batch.baseOffset() <= wanted.base()
+                        && batch.nextOffset() >= wanted.next()
+                        && (compacted || batch.crc() == wanted.checksum()));
+    }
+
+    @Override
+    public String toString() {
+        return directories.toString();
+    }
+}
