@@ -155,6 +155,9 @@ final class ReplicaChecks {
                 && earlier.process == process
                 && replica.logEnd() >= earlier.content.end()
                 && replica.logStart() <= earlier.content.end();
+        if (earlier != null && replica.logEnd() < earlier.content.end()) {
+            checks.restores().truncated(process.id(), host);
+        }
         Known one = goesOn ? earlier : anew(process, host, replica, earlier);
         known.put(place, one);
         for (PartitionHistory.Batch batch : one.content.readTo(replica.logEnd())) {

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -23,6 +25,8 @@ import java.util.stream.Stream;
  * aside. A partition is in doubt from the restore until its ISR is full again.
  */
 final class RestoreChecks {
+    private static final Pattern WRITER = Pattern.compile("^\\[(\\S+)] .* broker (\\d+) wrote them itself");
+
     /** What is known of a partition in doubt. */
     private static final class Doubt {
         /** The restored broker, and those that have joined the ISR of a short leader. */
@@ -57,6 +61,9 @@ final class RestoreChecks {
 
     private final Simulation sim;
     private final Map<PartitionId, Doubt> doubts = new TreeMap<>();
+
+    /** The name of the log and the id of the broker, for each replica that has ever truncated. */
+    private final Set<String> truncations = new HashSet<>();
 
     RestoreChecks(Simulation sim) {
         this.sim = sim;
@@ -140,11 +147,21 @@ final class RestoreChecks {
         }
     }
 
-    /** B27: called when a broker reports that it has set records aside, which takes a loss of data somewhere. */
+    /** Records that a replica has truncated its log. */
+    void truncated(int broker, PartitionHost host) {
+        truncations.add(host.name() + " " + broker);
+    }
+
+    /**
+     * B27: called when a broker logs that it has set records aside. Without a loss of data there are two reasons for that:
+     * a leader that gives way keeps what it has acknowledged with acks=1, and a follower cannot tell records that their
+     * writer has truncated from records that it has lost.
+     */
     void setAside(String message) {
         sim.trace().note("set aside", message);
-        // A leader that gives way keeps what it has acknowledged with acks=1, whatever made its log shorter.
+        Matcher writer = WRITER.matcher(message);
         if (!message.contains("this broker led with them")
+                && !(writer.find() && truncations.contains(writer.group(1) + " " + writer.group(2)))
                 && IntStream.rangeClosed(1, sim.profile().brokers())
                         .allMatch(id -> sim.machine(id).powerLostAt() < 0)) {
             sim.checks().breached(new Violation("set aside", "no broker has lost data, but " + message));
