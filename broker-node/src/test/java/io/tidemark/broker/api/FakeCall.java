@@ -1,8 +1,11 @@
 package io.tidemark.broker.api;
 
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
 
 /** A request without a connection. Its response is a future. */
 public final class FakeCall extends LocalCall {
@@ -38,5 +41,10 @@ public final class FakeCall extends LocalCall {
     @Override
     public void closeConnection(String reason) {
         answer.completeExceptionally(new IllegalStateException(reason));
+    }
+
+    /** Returns an empty Produce call of the latest version, for tests of single batches. */
+    public static FakeCall ofProduce() {
+        return new FakeCall(new ProduceRequest(new ProduceRequestData(), ApiKeys.PRODUCE.latestVersion()));
     }
 }

@@ -35,6 +35,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -216,7 +217,11 @@ class AccessTableTest {
 
     private static List<Row> ofCluster() {
         return List.of(
-                row(ApiKeys.API_VERSIONS),
+                // A request that names another cluster would end the connection.
+                row(ApiKeys.API_VERSIONS)
+                        .with(
+                                ApiVersionsRequestData.class,
+                                data -> data.setClusterId(null).setNodeId(-1)),
                 row(ApiKeys.SASL_HANDSHAKE),
                 row(ApiKeys.SASL_AUTHENTICATE),
                 row(ApiKeys.DESCRIBE_CLUSTER),

@@ -20,7 +20,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +52,7 @@ class OwnFaultsTest {
                 ProducedBatch.of(
                                 new TopicPartition("t", 0),
                                 MemoryRecords.readableRecords(ByteBuffer.wrap(batch)),
-                                new FakeCall(new ApiVersionsRequest.Builder().build()),
+                                FakeCall.ofProduce(),
                                 (error, base, start, time, message, cause) -> {})
                         .validated(settings, 0, 0);
                 return Errors.NONE;

@@ -24,7 +24,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -100,7 +99,7 @@ class ProducedBatchFuzzTest {
         boolean packed = batch.remaining() >= BatchHeader.SIZE && (batch.getShort(21) & 7) != 0
                 || !settings.compression().equals("producer");
         Proportion.hold((packed ? REPACKING / BYTES_PER_BYTE : 0) + batch.remaining(), BYTES_PER_BYTE, () -> {
-            FakeCall call = new FakeCall(new ApiVersionsRequest.Builder().build());
+            FakeCall call = FakeCall.ofProduce();
             ByteBuffer appended;
             int count;
             try {

@@ -14,7 +14,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +58,7 @@ class UnpackedRecordTest {
         return ProducedBatch.of(
                         new TopicPartition("t", 0),
                         MemoryRecords.withRecords(Compression.of(codec).build(), records),
-                        new FakeCall(new ApiVersionsRequest.Builder().build()),
+                        FakeCall.ofProduce(),
                         (error, base, start, time, message, cause) -> {})
                 .validated(SETTINGS, 0, 1);
     }

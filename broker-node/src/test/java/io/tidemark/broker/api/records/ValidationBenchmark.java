@@ -7,10 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -56,7 +54,7 @@ public class ValidationBenchmark {
                 .buffer();
         // Frames from the network are direct buffers.
         batch = ByteBuffer.allocateDirect(heap.remaining()).put(heap).flip();
-        call = new FakeCall(new ApiVersionsRequest.Builder(new ApiVersionsRequestData(), (short) 0, (short) 0).build());
+        call = FakeCall.ofProduce();
     }
 
     @Benchmark
