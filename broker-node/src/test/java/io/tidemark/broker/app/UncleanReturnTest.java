@@ -263,8 +263,11 @@ class UncleanReturnTest {
         cluster.quorum().startNode(101);
         damage(cluster.directory(leader), Damage.OLDER_COPY, copy);
         cluster.start(leader);
-        PartitionState alone = awaitLeader(cluster);
-        assertThat(alone.leader()).isEqualTo(leader);
+        PartitionState alone = Awaitility.await("the election of the restored broker")
+                .atMost(BrokerCluster.PATIENCE)
+                .until(
+                        () -> cluster.partition(TOPIC, 0),
+                        state -> state.leader() == leader && state.leaderEpoch() > before.leaderEpoch());
         assertThat(alone.recovering()).as("the copy passes for intact").isFalse();
         return others;
     }
