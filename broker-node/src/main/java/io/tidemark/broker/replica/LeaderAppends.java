@@ -34,7 +34,9 @@ final class LeaderAppends {
                     "ISR " + leader.isr().isr() + " is below the min ISR of "
                             + leader.partition().minIsr(),
                     effects);
-        } else if (all && leader.comparison().waitsForSecond()) {
+        } else if (leader.comparison().waitsForSecond()
+                && request.acks() != ReplicaEvent.ProduceRequested.ACKS_NOBODY) {
+            // After another election, nobody could tell that a record of this epoch was never committed.
             refuse(
                     request.token(),
                     ErrorCode.NOT_ENOUGH_REPLICAS,
