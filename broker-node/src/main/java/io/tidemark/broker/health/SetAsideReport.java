@@ -11,12 +11,13 @@ import java.util.Map;
 /** Describes the records that this broker has set aside (B27), for {@code /problems} and {@code /why}. Reads the disk. */
 public record SetAsideReport(SetAsideRecords records) {
 
-    /** Returns one line for each range, starting with the name of its partition and a colon. */
+    /**
+     * Returns one line for each range. None begins with the name of its partition, because safe-to-stop would take the
+     * replica for one that is out of service.
+     */
     public List<String> problems() {
         try {
-            return records.list().stream()
-                    .map(range -> range.log() + ": " + words(range))
-                    .toList();
+            return records.list().stream().map(SetAsideReport::words).toList();
         } catch (IOException e) {
             return List.of("cannot look for records that were set aside in " + records.root() + ": " + e);
         }
@@ -41,7 +42,7 @@ public record SetAsideReport(SetAsideRecords records) {
     }
 
     private static String words(SetAsideRecords.Range range) {
-        return "the records at the " + range.offsets()
+        return "the records of " + range.log() + " at the " + range.offsets()
                 + " may have been acknowledged, but the leader lacks them. They were set aside in " + range.directory()
                 + "; produce them again if they are needed, then delete that directory. See docs/OPERATIONS.md";
     }

@@ -229,7 +229,7 @@ class UncleanReturnTest {
                     .directory();
             assertThat(recordsIn(aside.resolve("00000000000000000020.log"))).isEqualTo(lost);
             assertThat(page(cluster, late, "/problems"))
-                    .startsWith(TOPIC + "-0: ")
+                    .startsWith("the records of " + TOPIC + "-0 ")
                     .contains("offsets 20 to 79", aside.toString());
             String why = "/why?topic=" + TOPIC + "&partition=0";
             assertThat(page(cluster, late, why)).contains("offsets 20 to 79", aside.toString());

@@ -3,6 +3,7 @@ package io.tidemark.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.disk.RealDisk;
+import io.tidemark.broker.health.SetAsideReport;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -100,6 +101,18 @@ class SetAsideRecordsTest {
             assertThat(aside.list()).containsExactly(range);
             assertThat(batchesIn(disk, range.directory())).isEqualTo(batchesFrom(5));
         }
+    }
+
+    /** safe-to-stop takes a line that begins with a partition and a colon for a replica that is out of service. */
+    @Test
+    void problemNamesThePartitionWithoutCallingItOutOfService() throws IOException {
+        SetAsideRecords aside = write(new SimDisk(new Random(1)), Path.of("/data"));
+        Path range = directory.keepRecords(NAME, log, 25).directory();
+        assertThat(new SetAsideReport(aside).problems())
+                .singleElement()
+                .asString()
+                .contains(NAME.toString(), "offsets 25 to 29", range.toString())
+                .doesNotStartWith(NAME + ": ");
     }
 
     @Test
