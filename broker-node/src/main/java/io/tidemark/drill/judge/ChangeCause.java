@@ -14,6 +14,7 @@ import java.util.Set;
  * <li>A broker rejoins an ISR: any earlier fault of that broker, or any earlier network fault of the leader.
  * <li>The leader changes: a recent fault of the old or the new leader. If the old leader left the ISR in the same
  * change, the fault that explains this explains both. Leadership may return to the preferred replica at any later time.
+ * <li>The leader gives way to a replica with a longer log (B26): any earlier fault of that replica.
  * <li>The drill requested the change: the request explains it.
  * </ul>
  */
@@ -40,6 +41,9 @@ public final class ChangeCause {
                 .reduce((first, second) -> second);
         if (asked.isPresent()) {
             return asked.map(Fault::words);
+        }
+        if (givesWay(change)) {
+            return ever(change.after().leader(), change.timeMs(), faults).map(Fault::words);
         }
         Set<String> words = new HashSet<>();
         for (int broker : left(change)) {
@@ -68,6 +72,12 @@ public final class ChangeCause {
             words.add(fault.get().words());
         }
         return Optional.of(String.join("; ", words));
+    }
+
+    /** Only for a longer log does a leader propose a successor from outside the ISR. */
+    private static boolean givesWay(Change change) {
+        return change.kind().equals("AlterPartition")
+                && joined(change).contains(change.after().leader());
     }
 
     private static Optional<Fault> leads(Change change, List<Fault> faults) {

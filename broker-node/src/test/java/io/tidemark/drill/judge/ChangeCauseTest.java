@@ -64,6 +64,17 @@ class ChangeCauseTest {
                 .isEmpty();
     }
 
+    /** B26. */
+    @Test
+    void brokerThatReturnsWithALongerLogExplainsThatTheLeaderLeaves() {
+        Fault late = new Fault(Action.KILL, 1_000, 89_000, Set.of(2), "", "kill 2");
+        Change givenWay = change(90_000, state(1, 1), state(2, 2), "AlterPartition");
+        assertThat(explain(givenWay, KILLED, late)).contains("kill 2");
+        assertThat(explain(givenWay, KILLED)).isEmpty();
+        assertThat(explain(change(90_000, state(1, 1), state(2, 2), "FenceBrokers"), KILLED, late))
+                .isEmpty();
+    }
+
     @Test
     void leadershipReturnsToTheKilledBroker() {
         assertThat(explain(change(90_000, state(2, 1, 2, 3), WHOLE, "BalanceLeaders"), KILLED))
