@@ -1,5 +1,6 @@
 package io.tidemark.quorum.inspect;
 
+import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ final class PartitionWords {
     static String brief(PartitionState before, PartitionState after) {
         PartitionWords words = new PartitionWords(before, after);
         words.list("leader", PartitionText.leader(before), PartitionText.leader(after));
-        words.unclean();
+        words.basis();
         words.list("ISR", before.isr(), after.isr());
         words.list("replicas", before.replicas(), after.replicas());
         words.list("adding", before.adding(), after.adding());
@@ -49,10 +50,17 @@ final class PartitionWords {
         } else if (before.leaderEpoch() != after.leaderEpoch()) {
             words.add("leader " + PartitionText.leader(after) + " again" + epoch);
         }
-        unclean();
+        basis();
     }
 
-    private void unclean() {
+    /** Names the elections in which a broker from outside the ISR and the ELR may win. */
+    private void basis() {
+        LeaderHistory.Election longerLog =
+                new LeaderHistory.Election(after.leaderEpoch(), after.leader(), LeaderHistory.Basis.LONGER_LOG);
+        if (before.leaderEpoch() != after.leaderEpoch()
+                && after.history().elections().contains(longerLog)) {
+            words.add("the longer log leads");
+        }
         if (after.recovering() && !before.recovering()) {
             words.add("an unclean election: records may be lost");
         }
