@@ -12,7 +12,7 @@ import java.util.TreeMap;
  *
  * <pre>
  *   elected from outside the ISR, min ISR 1    commit nothing until a second replica joins, or for the lag limit
- *   claim, and nothing committed since         commit and append nothing; propose the replica once it is active
+ *   claim, and nothing committed since         commit nothing, refuse producers; propose the replica once it is active
  *   claim, too late or not founded             answer that the logs diverge; the follower decides what to keep (B27)
  *   claim, open for longer than the lag limit  the same
  * </pre>
