@@ -29,6 +29,12 @@ final class GroupMetadata {
         return image;
     }
 
+    /** Forgets all images, so that the next changes are those for a new coordinator. */
+    void reset() {
+        reflected = ClusterImage.EMPTY;
+        image = MetadataImage.EMPTY;
+    }
+
     /**
      * Updates {@link #image} to {@code newer}. Returns the changes, or null if nothing changed that matters to groups.
      */

@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs Kafka's group coordinator on this broker. The coordinator starts when {@code __consumer_offsets} exists, because
- * it cannot change its number of partitions later. It is notified of every election and resignation, in the order of
- * the metadata.
+ * it cannot change its number of partitions later; if the topic returns with another number, a new coordinator starts.
+ * It is notified of every election and resignation, in the order of the metadata.
  */
 public final class Groups implements AutoCloseable {
     /** From this version of TxnOffsetCommit on, the coordinator adds its partition to the transaction (T5.1). */
@@ -71,15 +71,18 @@ public final class Groups implements AutoCloseable {
     /** The newest image that the coordinator has not received yet. {@link #metadataThread} takes it. */
     private final AtomicReference<ClusterImage> untold = new AtomicReference<>();
 
-    private final Elections elections = new Elections(() -> this.coordinator);
     private final GroupMetadata metadata = new GroupMetadata();
     private final MetricsRegistry registry = new MetricsRegistry();
+    private volatile Elections elections = new Elections(() -> this.coordinator);
     private volatile GroupCoordinator coordinator;
     private volatile boolean closed;
     /** The last published state of {@code __consumer_offsets}. Used on the thread that publishes the metadata only. */
     private TopicState offsets;
 
     private final Map<Integer, Integer> elected = new HashMap<>();
+
+    /** The number of partitions over which the coordinator spreads the groups. */
+    private int startedWith;
 
     /**
      * @param image returns the cluster image that this broker has applied; {@link #published} is called with each image
@@ -192,12 +195,14 @@ public final class Groups implements AutoCloseable {
     public synchronized void published(ClusterImage newer) {
         configs.follow(newer);
         TopicState topic = newer.topic(OffsetsPartitions.TOPIC);
-        if (closed
-                || (coordinator == null && (topic == null || topic.partitions().isEmpty()))) {
+        int partitionCount = topic == null ? 0 : topic.partitions().size();
+        if (closed || (coordinator == null && partitionCount == 0)) {
             return;
         }
         if (coordinator == null) {
-            start(newer, topic.partitions().size());
+            start(newer, partitionCount);
+        } else if (partitionCount != 0 && partitionCount != startedWith) {
+            restart(newer, partitionCount);
         }
         if (topic != offsets) {
             leaders(topic);
@@ -205,6 +210,20 @@ public final class Groups implements AutoCloseable {
         }
         if (untold.getAndSet(newer) == null) {
             metadataThread.execute(this::tellTopics);
+        }
+    }
+
+    /** The running coordinator would store groups in other partitions than those in which they are looked up. */
+    private void restart(ClusterImage first, int partitionCount) {
+        elections.close();
+        elected.clear();
+        commitOrders.clear();
+        synchronized (metadata) {
+            coordinator.shutdown();
+            elections = new Elections(() -> this.coordinator);
+            metadata.reset();
+            untold.updateAndGet(waiting -> waiting == null ? null : first);
+            start(first, partitionCount);
         }
     }
 
@@ -228,6 +247,7 @@ public final class Groups implements AutoCloseable {
         service.startup(() -> partitionCount);
         tell(service, first);
         coordinator = service;
+        startedWith = partitionCount;
         LOG.info("the group coordinator uses the {} partitions of {}", partitionCount, OffsetsPartitions.TOPIC);
     }
 
@@ -261,12 +281,13 @@ public final class Groups implements AutoCloseable {
     // ---- metadataThread: it waits until the coordinator has removed the offsets of deleted topics ----
 
     private void tellTopics() {
-        ClusterImage newer = untold.getAndSet(null);
-        GroupCoordinator told = coordinator;
-        try {
-            tell(told, newer);
-        } catch (RuntimeException e) {
-            LOG.warn("the group coordinator failed to apply the metadata up to index {}", newer.index(), e);
+        synchronized (metadata) {
+            ClusterImage newer = untold.getAndSet(null);
+            try {
+                tell(coordinator, newer);
+            } catch (RuntimeException e) {
+                LOG.warn("the group coordinator failed to apply the metadata up to index {}", newer.index(), e);
+            }
         }
     }
 

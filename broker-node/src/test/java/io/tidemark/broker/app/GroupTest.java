@@ -115,6 +115,29 @@ class GroupTest {
     }
 
     @Test
+    void offsetsTopicMayBeCreatedAgainWithMorePartitions(@TempDir Path root) throws Exception {
+        Map<TopicPartition, OffsetAndMetadata> offsets = Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(5));
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 1_000, single())) {
+            GroupClients.createTopic(cluster, TOPIC, 1, 1);
+            try (Admin admin = GroupClients.admin(cluster)) {
+                admin.alterConsumerGroupOffsets("g", offsets).all().get();
+                admin.deleteTopics(List.of(OFFSETS)).all().get();
+                GroupClients.createTopic(cluster, OFFSETS, 7, 1);
+                admin.alterConsumerGroupOffsets("g", offsets).all().get();
+            }
+            cluster.stop(1);
+            cluster.start(1);
+            try (Admin admin = GroupClients.admin(cluster)) {
+                assertThat(admin.listConsumerGroupOffsets("g")
+                                .partitionsToOffsetAndMetadata()
+                                .get())
+                        .isEqualTo(offsets);
+            }
+            assertThat(cluster.fatal()).isEmpty();
+        }
+    }
+
+    @Test
     void groupsAreListedDescribedAndDeleted(@TempDir Path root) throws Exception {
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 1_000, single());
                 Admin admin = GroupClients.admin(cluster)) {
