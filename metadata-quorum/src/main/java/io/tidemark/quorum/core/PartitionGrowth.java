@@ -14,12 +14,17 @@ import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.core.StatelessChecks.TopicRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Adds partitions to existing topics, with as many replicas as partition 0 of the topic has (R7.81). Lives for one
  * command.
  */
 final class PartitionGrowth {
+    /** Coordinators find the partition of a group or a transactional id by the number of partitions. */
+    private static final Set<String> INTERNAL =
+            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
+
     private final ClusterImage image;
     private final ControllerSettings settings;
     private final ReplicaPlacement placement;
@@ -54,6 +59,11 @@ final class PartitionGrowth {
         TopicState topic = image.topic(wanted.name());
         if (topic == null) {
             return new Problem(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the topic does not exist");
+        }
+        if (INTERNAL.contains(topic.name())) {
+            return new Problem(
+                    ErrorCode.INVALID_PARTITIONS,
+                    topic.name() + " keeps its number of partitions. To spread the load, reassign its partitions");
         }
         int more = wanted.count() - topic.partitions().size();
         if (more <= 0) {

@@ -267,6 +267,16 @@ class TopicsTest {
         assertThat(c.image.topic("t").partition(3).toString()).isEqualTo("M{L=3 LE=0 PE=0 ISR=[3, 2] ELR=[] LKE=[]}");
     }
 
+    /** A broker of an earlier release passes such a request on. */
+    @Test
+    void internalTopicsDoNotGrow() {
+        for (String name : List.of("__consumer_offsets", "__transaction_state", "__share_group_state")) {
+            create(topic(name, 1, 1));
+            assertThat(grow(false, new Growth(name, 2, List.of()))).containsExactly(ErrorCode.INVALID_PARTITIONS);
+            assertThat(c.image.topic(name).partitions()).hasSize(1);
+        }
+    }
+
     @Test
     void invalidGrowthIsRefused() {
         List<Integer> one = List.of(1, 2, 3);
