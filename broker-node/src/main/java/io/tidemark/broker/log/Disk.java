@@ -70,7 +70,7 @@ public interface Disk {
         copy(from, 0, to);
     }
 
-    /** Renames within one directory, durably. */
+    /** Renames within one directory, atomically and durably. Replaces a file that has the new name. */
     void rename(Path from, Path to) throws IOException;
 
     /**
