@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * They also stay behind a request that one of the {@link RequestWorkers} has, until its handler has returned.
  * Stops reading while too many requests are outstanding, or while there is no memory for the next one. A request is
  * outstanding until its response has been written to the socket, so a client that does not read its responses is not
- * read either. All state is confined to the event loop.
+ * read either. All state except
+ * {@link #unparsed} is confined to the event loop.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.Flushable, Guarded {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -60,8 +62,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     private ConnectionCall closing;
     /** True while the newest request is with a worker, or waits for one. */
     private boolean withWorker;
-    /** A large request that waits for the answers to all earlier ones; else null. */
-    private ByteBuf unparsed;
+    /** A large request that waits for the answers to all earlier ones, and then until a worker takes it from here. */
+    private final AtomicReference<ByteBuf> unparsed = new AtomicReference<>();
 
     private ChannelHandlerContext context;
     private InetAddress clientAddress;
@@ -164,10 +166,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
             postponed.handled();
             postponed = null;
         }
-        if (unparsed != null) {
-            unparsed.release();
-            unparsed = null;
-        }
+        ReferenceCountUtil.release(unparsed.getAndSet(null));
         calls.forEach(ConnectionCall::dropAnswer);
         calls.clear();
     }
@@ -362,7 +361,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         }
         if (parsed == null) {
             // A parsed request may take much heap, so it must not have to wait for its turn afterwards.
-            unparsed = frame;
+            unparsed.set(frame);
             awaitWorker();
             afterAllAnswers(this::parseOnWorker);
             return;
@@ -390,10 +389,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     }
 
     private void parseOnWorker() {
-        ByteBuf frame = unparsed;
-        unparsed = null;
-        Executor threads = workersFor(frame);
-        threads.execute(() -> ConnectionCall.parseAndHandle(this, frame, threads, handler));
+        Executor threads = workersFor(unparsed.get());
+        threads.execute(() -> {
+            ByteBuf frame = unparsed.getAndSet(null);
+            if (frame != null) {
+                ConnectionCall.parseAndHandle(this, frame, threads, handler);
+            }
+        });
     }
 
     private void awaitWorker() {
@@ -514,7 +516,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     /**
      * Closes this connection if it has no request in progress and has been silent for longer than {@code maxIdleNanos}.
      * Also closes it if other connections wait for memory while this one has held an unfinished frame for longer than
-     * {@code patienceNanos} without receiving more of it. Called on the event loop only.
+     * {@code patienceNanos} without receiving more of it, or a large request that cannot start. Called on the event loop
+     * only.
      */
     void closeIfIdle(long now, long maxIdleNanos, long patienceNanos) {
         ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
@@ -526,10 +529,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         if (closed) {
             return;
         }
+        // The client chooses how long a large request waits, for example behind a fetch, and may be gone by now.
+        boolean waits = unparsed.get() != null;
         // Responses that the client does not read do not count as requests in progress.
-        if (isIdle(now, maxIdleNanos)) {
+        if (isIdle(now, maxIdleNanos) || waits && inputEnded && now - usedNanos > maxIdleNanos) {
             closeIdle();
-        } else if (reader.unfinished() && budget.exhausted() && now - usedNanos > patienceNanos) {
+        } else if ((waits || reader.unfinished()) && budget.exhausted() && now - usedNanos > patienceNanos) {
             close("request memory is exhausted and this client's request has stalled");
         }
     }

@@ -47,8 +47,8 @@ public final class NetServer implements AutoCloseable {
     private static final long MIN_REVIEW_MS = 50;
     private static final long MAX_REVIEW_MS = 5_000;
     /**
-     * Longest time for which a client may hold an unfinished request without sending more of it while others wait for
-     * memory.
+     * Longest time for which a client may hold an unfinished request without sending more of it, or a large one that
+     * cannot start, while others wait for memory.
      */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
     /**
@@ -105,7 +105,9 @@ public final class NetServer implements AutoCloseable {
         }
         long reviewMs = reviewMs(limits.maxIdleMs());
         for (LoopHost host : loops) {
-            host.eventLoop().scheduleWithFixedDelay(() -> closeIdle(host), reviewMs, reviewMs, TimeUnit.MILLISECONDS);
+            host.eventLoop()
+                    .scheduleWithFixedDelay(
+                            () -> closeIdle(host, System.nanoTime()), reviewMs, reviewMs, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -156,9 +158,9 @@ public final class NetServer implements AutoCloseable {
         }
     }
 
-    private void closeIdle(LoopHost host) {
+    /** Called on that event loop only. */
+    void closeIdle(LoopHost host, long now) {
         long idle = limits.maxIdleMs() < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(limits.maxIdleMs());
-        long now = System.nanoTime();
         for (Connection connection : connections.values()) {
             if (connection.host() == host) {
                 connection.closeIfIdle(now, idle, PATIENCE_NANOS);

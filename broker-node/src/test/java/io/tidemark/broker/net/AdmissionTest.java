@@ -3,6 +3,7 @@ package io.tidemark.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.primitives.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
@@ -233,7 +235,7 @@ class AdmissionTest {
         NetSettings settings = new NetSettings(2, 100 << 20, 128, 16 << 20);
         int port = serve(new NetServer(settings, ConnectionSettings.UNLIMITED, 12 << 20, failures::add), "CLIENTS");
         hold = true;
-        byte[] large = largeRequest();
+        byte[] large = largeRequest(3 << 20);
         List<Thread> senders = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             RawClient client = connect(port);
@@ -268,9 +270,59 @@ class AdmissionTest {
         assertThat(server.connectionCount()).isEqualTo(6);
     }
 
-    /** An ApiVersions request with an unknown tagged field of 3 MB. */
-    private static byte[] largeRequest() {
-        int size = 3 << 20;
+    @Test
+    void largeRequestBehindAnUnansweredOneGivesWayWhenMemoryIsExhausted() throws Exception {
+        int port = serveOnOneLoop(ConnectionSettings.UNLIMITED, 1);
+        RawClient patient = largeRequestBehindAnUnansweredOne(port);
+        await().until(() -> server.frameBudget().used() == 0); // it alone exceeds the limit
+        connect(port).send(largeRequest(10 << 10));
+        await().until(() -> server.frameBudget().exhausted());
+
+        reviewAnHourLater();
+
+        connect(port).send(largeRequest(10 << 10));
+        await().until(() -> held.size() >= 2);
+        assertThat(patient.closedByPeer()).isTrue();
+    }
+
+    @Test
+    void largeRequestBehindAnUnansweredOneDoesNotKeepAClosedConnection() throws Exception {
+        int port = serveOnOneLoop(limits(FOREVER, FOREVER, FOREVER, 60_000), 100 << 20);
+        RawClient client = largeRequestBehindAnUnansweredOne(port);
+        reviewAnHourLater();
+        assertThat(held.get(0).connectionOpen()).isTrue();
+
+        client.close();
+
+        await().until(() -> {
+            reviewAnHourLater();
+            return server.connectionCount() == 0 && server.frameBudget().used() == 0;
+        });
+    }
+
+    private int serveOnOneLoop(ConnectionSettings limits, long frameBytes) throws IOException {
+        return serve(new NetServer(NetSettings.defaults(1), limits, frameBytes, failures::add), "CLIENTS");
+    }
+
+    /** The first request stands for a fetch with a long wait, which keeps no memory. */
+    private RawClient largeRequestBehindAnUnansweredOne(int port) throws Exception {
+        hold = true;
+        RawClient client = connect(port);
+        client.send(Bytes.concat(client.frame(PING), largeRequest(10 << 10)));
+        await().until(() -> held.size() == 1);
+        held.get(0).releaseFrame();
+        return client;
+    }
+
+    private void reviewAnHourLater() throws Exception {
+        LoopHost loop = server.loops().get(0);
+        loop.eventLoop()
+                .submit(() -> server.closeIdle(loop, System.nanoTime() + TimeUnit.HOURS.toNanos(1)))
+                .get();
+    }
+
+    /** An ApiVersions request with an unknown tagged field of that size. */
+    private static byte[] largeRequest(int size) {
         ByteBuffer request = ByteBuffer.allocate(size + 100);
         request.putShort((short) 18)
                 .putShort((short) 3)
