@@ -18,7 +18,7 @@ public interface ClientBatch {
      */
     ByteBuffer validated(TopicSettings settings, long baseOffset, int leaderEpoch);
 
-    /** Returns the threads that must run {@link #validated}; null if it is quick enough for the loop. */
+    /** Returns the threads that must run {@link #validated}; null if it is quick enough for the loop. Never throws. */
     default Executor slowValidation(TopicSettings settings) {
         return null;
     }

@@ -153,8 +153,8 @@ final class ProducedBatch implements ClientBatch {
             long limit = rebuilt ? QUICK_REBUILT_BYTES : QUICK_UNPACKED_BYTES;
             ByteBuffer packed = records.buffer();
             return InflationGuard.bound(packed.position(packed.position() + BatchHeader.SIZE), source, limit) > limit;
-        } catch (InvalidRecordException e) {
-            return false; // The validation fails as quickly.
+        } catch (RuntimeException e) {
+            return false; // The validation fails as quickly, and answers the client.
         }
     }
 
