@@ -8,7 +8,7 @@ import org.apache.kafka.common.acl.AclOperation;
 
 /**
  * Remembers the authorizer's decisions for one connection, whose principal and address never change, until the ACLs
- * change (U3.3). Used on the connection's loop only.
+ * change (U3.3). Not thread-safe: a request that a worker handles has decisions of its own.
  */
 public final class Decisions {
     /** Most topics that are remembered for one operation. */

@@ -37,7 +37,7 @@ public interface Rights {
 
     /**
      * Completes with true if the client may write to at least one topic, on any thread. Fails if too many such
-     * questions wait. Called on the connection's loop only.
+     * questions wait. Called on the thread of the handler only.
      */
     CompletableFuture<Boolean> mayWriteAnyTopic();
 

@@ -34,8 +34,8 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
 
     /**
      * Finds the region by reading headers, starting at {@code from}, a batch boundary at or before the first batch. The
-     * {@code index} shortens the scan, so the query must not skip empty batches. Returns null if no batch may be returned. Throws
-     * DamagedLogException if it meets damage that was not known before.
+     * {@code index} shortens the scan, so the query must not skip empty batches. Returns null if no batch may be
+     * returned. Throws DamagedLogException if it meets damage that was not known before.
      */
     static BatchRegion find(Path segment, Disk.File file, int from, MemoryIndex index, Query query) throws IOException {
         int entryAt = index.floorOffset(query.offset());

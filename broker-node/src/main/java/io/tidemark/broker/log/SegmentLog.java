@@ -238,7 +238,10 @@ public final class SegmentLog {
         return read(offset, maxOffset, maxBytes, atLeastOneBatch, false);
     }
 
-    /** @param skipEmpty true to get {@link ReadResult.Skipped} instead of empty batches that others follow, and slices without runs of them (G1.23) */
+    /**
+     * @param skipEmpty true for a consumer (G1.23): a read that begins with empty batches returns {@link
+     *     ReadResult.Skipped} if other batches follow, and no slice has two empty batches in a row
+     */
     public ReadResult read(long offset, long maxOffset, int maxBytes, boolean atLeastOneBatch, boolean skipEmpty)
             throws IOException {
         if (segments.isEmpty()) {

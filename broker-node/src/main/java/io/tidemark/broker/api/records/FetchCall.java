@@ -19,8 +19,8 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /**
  * Handles one fetch until its response is sent: looks at the changed partitions of its session one after the other, and
- * waits for more data until the response is large enough or cannot grow, a partition has an error, or the fetch expires (R4.20, R4.21,
- * R4.24). Used on the connection's loop only.
+ * waits for more data until the response is large enough or cannot grow, a partition has an error, or the fetch
+ * expires (R4.20, R4.21, R4.24). Used on the connection's loop only.
  */
 final class FetchCall {
     /**
