@@ -8,6 +8,7 @@ import io.tidemark.broker.health.FollowerLag;
 import io.tidemark.broker.health.LagTrend;
 import io.tidemark.broker.log.DataDirectory;
 import io.tidemark.broker.log.DiskRoom;
+import io.tidemark.broker.log.RecentHighWatermarks;
 import io.tidemark.broker.log.SegmentLog;
 import io.tidemark.broker.loop.MonoClock;
 import io.tidemark.broker.loop.Partitions;
@@ -80,6 +81,10 @@ final class Upkeep {
                 checkpointMs,
                 "store the high watermarks",
                 () -> directory.checkpointHighWatermarks(hosts.highWatermarks()));
+        every(
+                RecentHighWatermarks.STORE_EVERY_MS,
+                "note the recent high watermarks",
+                directory.recentHighWatermarks()::store);
         writeEvery(checkpointMs, "store the position in the metadata log", keepKnown);
         writeEvery(CHECKPOINT_LOGS_MS, "store the recovery points", directory::checkpointRecoveryPoints);
         every(

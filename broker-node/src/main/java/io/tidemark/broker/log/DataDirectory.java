@@ -75,6 +75,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private final Map<LogName, Long> logStarts;
     private final Map<LogName, Long> firstDirty;
+    private final RecentHighWatermarks recent;
     private final Map<LogName, SegmentLog> open = new HashMap<>();
     private final List<FoundLog> found = new ArrayList<>();
     private final List<Path> unidentified = new ArrayList<>();
@@ -98,6 +99,7 @@ public final class DataDirectory implements AutoCloseable {
         this.logStarts = logStartFile.read();
         this.firstDirtyFile = new OffsetCheckpoint(disk, root.resolve(FIRST_DIRTY));
         this.firstDirty = firstDirtyFile.read();
+        this.recent = new RecentHighWatermarks(disk, root);
         this.witnessDamaged = recoveryPointFile.damage() != null || highWatermarkFile.damage() != null;
     }
 
@@ -300,6 +302,7 @@ public final class DataDirectory implements AutoCloseable {
         keepOnly(names, logStarts, logStartFile);
         keepOnly(names, firstDirty, firstDirtyFile);
         index.keepOnly(ids);
+        recent.read(ids);
     }
 
     /** Writes the file, too: a later log of the same name must not inherit an old entry. */
@@ -504,6 +507,10 @@ public final class DataDirectory implements AutoCloseable {
         highWatermarkFile.write(highWatermarks);
     }
 
+    public RecentHighWatermarks recentHighWatermarks() {
+        return recent;
+    }
+
     /** Stores the recovery points and first dirty offsets of all open logs. Called once a minute, and at the stop. */
     public synchronized void checkpointRecoveryPoints() throws IOException {
         open.forEach((name, log) -> recoveryPoints.put(name, log.recoveryPoint()));
@@ -558,6 +565,7 @@ public final class DataDirectory implements AutoCloseable {
         disk.delete(renamed);
         disk.rename(log.directory(), renamed);
         forget(log.name());
+        recent.forget(log.id());
         index.deleteLog(log.id());
         return renamed;
     }
@@ -570,6 +578,7 @@ public final class DataDirectory implements AutoCloseable {
         String suffix = damaged ? DAMAGED_SUFFIX : UNKNOWN_SUFFIX;
         Path renamed = setAside(log.directory(), log.name(), "." + log.id().topicId() + suffix);
         forget(log.name());
+        recent.forget(log.id());
         index.deleteLog(log.id());
         return renamed;
     }

@@ -64,6 +64,10 @@ public final class LogStore {
         directory.synced(name, everything);
     }
 
+    public RecentHighWatermarks.Entry recentHighWatermark(PartitionId id) {
+        return directory.recentHighWatermarks().of(id);
+    }
+
     public DiskRoom room() {
         return room;
     }

@@ -3,6 +3,7 @@ package io.tidemark.broker.partition;
 import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.log.NewSegment;
 import io.tidemark.broker.log.OpenedLog;
+import io.tidemark.broker.log.RecentHighWatermarks;
 import io.tidemark.broker.log.SegmentLog;
 import io.tidemark.broker.log.SegmentSwap;
 import io.tidemark.broker.log.TopicSettings;
@@ -42,6 +43,8 @@ final class OpenPartition {
     /** Null until the log is open, like the log. */
     private Replica replica;
 
+    private RecentHighWatermarks.Entry recent;
+
     private SegmentLog log;
     private boolean told;
     private volatile long highWatermark;
@@ -64,6 +67,8 @@ final class OpenPartition {
         replica = new Replica(
                 id, replicaSettings, log.logStartOffset(), log.logEndOffset(), opened.highWatermark(), log.epochs());
         replica.completeFrom(log.cleaned().completeFrom());
+        recent = loop.ports().logs().recentHighWatermark(id);
+        replica.committedBefore(recent.offset());
         replica.firstUnstable(offset -> log.transactions().firstUnstable(offset));
         stableOffset = replica.stableOffset();
     }
@@ -127,6 +132,7 @@ final class OpenPartition {
 
     void highWatermark(long mark) {
         highWatermark = mark;
+        recent.moved(mark);
         log.transactions().highWatermarkMoved(mark);
         stableOffset = replica.stableOffset();
     }

@@ -61,8 +61,8 @@ record Divergence(int self, LogView log, PartitionState state) {
         if (!hasRecordsFrom(offset) || !history.cleanSince(lastEpoch())) {
             return null;
         }
-        if (offset < log.highWatermark()) {
-            return "they begin below the high watermark " + log.highWatermark();
+        if (offset < log.knownCommitted()) {
+            return "they begin below the high watermark " + log.knownCommitted();
         }
         if (history.gaveWaySince(self, lastEpoch())) {
             return "this broker led with them until a replica with a longer log returned";

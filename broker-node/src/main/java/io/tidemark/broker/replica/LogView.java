@@ -26,6 +26,9 @@ final class LogView {
     private long stagedEnd;
 
     private long highWatermark;
+    /** A high watermark of the last run. It was never synced, so no reader relies on it (B27). */
+    private long committedBefore;
+
     private EpochHistory epochs;
 
     /** While the log ends below this offset, it lacks records that compaction has removed for later ones (G1.37). */
@@ -66,6 +69,15 @@ final class LogView {
 
     long highWatermark() {
         return highWatermark;
+    }
+
+    /** The highest offset below which this replica has reason to believe that its records are committed. */
+    long knownCommitted() {
+        return Math.max(highWatermark, committedBefore);
+    }
+
+    void committedBefore(long offset) {
+        committedBefore = Math.min(offset, end);
     }
 
     /** T3.9: the last stable offset. Every transaction that begins below it has a marker below the high watermark. */
@@ -158,6 +170,7 @@ final class LogView {
         writtenEnd = newEnd;
         stagedEnd = newEnd;
         epochs = history;
+        committedBefore = Math.min(committedBefore, newEnd);
         highWatermark = Math.max(start, Math.min(highWatermark, newEnd));
     }
 }

@@ -57,6 +57,11 @@ public final class Replica {
         log.completeFrom(offset);
     }
 
+    /** Sets, before the first event, a high watermark of the last run that may be above the checkpointed one (B27). */
+    public void committedBefore(long offset) {
+        log.committedBefore(offset);
+    }
+
     /**
      * Sets, before the first event, the function that answers for an offset: where does the oldest transaction begin
      * that has no marker below it? The answer is Long.MAX_VALUE if there is none.

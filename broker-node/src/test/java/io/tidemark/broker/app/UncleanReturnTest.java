@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -206,11 +207,14 @@ class UncleanReturnTest {
     }
 
     /** B27: the second replica that returns was out of sync, and new records are committed before the third is back. */
-    @Test
-    void recordsThatComeTooLateAreSetAsideAndReportedUntilTheyAreRemoved(@TempDir Path root) throws Exception {
+    @ParameterizedTest(name = "snapshot of replica {0}, of which the first leads")
+    @ValueSource(ints = {0, 1})
+    void recordsThatComeTooLateAreSetAsideAndReportedUntilTheyAreRemoved(int replica, @TempDir Path root)
+            throws Exception {
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
             createTopic(cluster, 3, 2);
-            int restored = cluster.awaitIsr(TOPIC, 0, 3).leader();
+            PartitionState first = cluster.awaitIsr(TOPIC, 0, 3);
+            int restored = first.replicas().get(replica);
             List<Integer> others = leadsAloneFromASnapshot(cluster, restored, root.resolve("copy"));
             Map<Long, String> lost = new HashMap<>(acked);
             lost.keySet().removeIf(offset -> offset < 20);
@@ -240,17 +244,25 @@ class UncleanReturnTest {
     }
 
     /**
-     * Copies the directory of the leader after 20 records, and stops the first of the other brokers. Writes 60 more, kills
-     * all nodes, and starts the controller and the leader on its copy. Returns the other brokers.
+     * Copies the directory of a broker after 20 records, and stops another that follows. Writes 60 more, kills all nodes,
+     * and starts the controller and the first broker on its copy. Returns the stopped broker and the third.
      */
-    private List<Integer> leadsAloneFromASnapshot(BrokerCluster cluster, int leader, Path copy) throws Exception {
+    private List<Integer> leadsAloneFromASnapshot(BrokerCluster cluster, int restored, Path copy) throws Exception {
         write(cluster, 20);
-        copy(cluster.directory(leader), copy);
+        copy(cluster.directory(restored), copy);
         PartitionState before = cluster.partition(TOPIC, 0);
-        List<Integer> others =
-                before.replicas().stream().filter(id -> id != leader).toList();
+        List<Integer> others = before.replicas().stream()
+                .filter(id -> id != restored)
+                .sorted(Comparator.comparing(id -> id == before.leader()))
+                .toList();
         cluster.stop(others.get(0));
         write(cluster, 60);
+        Path recent = cluster.directory(before.leader()).resolve("recent-high-watermarks");
+        Awaitility.await("the leader notes its high watermark")
+                .atMost(BrokerCluster.PATIENCE)
+                .ignoreExceptions()
+                .until(() -> ByteBuffer.wrap(Files.readAllBytes(recent)).getLong((int) Files.size(recent) - Long.BYTES)
+                        == 80);
         if (before.minIsr() == 1) {
             // Only the last member of the ISR is eligible.
             cluster.stop(others.get(1));
@@ -259,15 +271,15 @@ class UncleanReturnTest {
             cluster.quorum().kill(101);
             cluster.kill(others.get(1));
         }
-        cluster.kill(leader);
+        cluster.kill(restored);
         cluster.quorum().startNode(101);
-        damage(cluster.directory(leader), Damage.OLDER_COPY, copy);
-        cluster.start(leader);
+        damage(cluster.directory(restored), Damage.OLDER_COPY, copy);
+        cluster.start(restored);
         PartitionState alone = Awaitility.await("the election of the restored broker")
                 .atMost(BrokerCluster.PATIENCE)
                 .until(
                         () -> cluster.partition(TOPIC, 0),
-                        state -> state.leader() == leader && state.leaderEpoch() > before.leaderEpoch());
+                        state -> state.leader() == restored && state.leaderEpoch() > before.leaderEpoch());
         assertThat(alone.recovering()).as("the copy passes for intact").isFalse();
         return others;
     }
@@ -311,9 +323,17 @@ class UncleanReturnTest {
     }
 
     private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file).toString()));
+        try {
+            Files.copy(from, to);
+        } catch (NoSuchFileException e) {
+            // A running broker has renamed a temporary file.
+            return;
+        }
+        if (Files.isDirectory(to)) {
+            try (Stream<Path> files = Files.list(from)) {
+                for (Path file : files.toList()) {
+                    copy(file, to.resolve(file.getFileName()));
+                }
             }
         }
     }

@@ -14,6 +14,7 @@ import io.tidemark.broker.log.DataDirectory;
 import io.tidemark.broker.log.DiskRoom;
 import io.tidemark.broker.log.LogStore;
 import io.tidemark.broker.log.OpenedLog;
+import io.tidemark.broker.log.RecentHighWatermarks;
 import io.tidemark.broker.log.Removal;
 import io.tidemark.broker.log.SegmentLog;
 import io.tidemark.broker.log.TopicSettings;
@@ -384,6 +385,9 @@ public final class Process {
         poll();
         every(Controllers.HEARTBEAT_MS, this::beat);
         every(STORED_MARKS_MS, this::storeMarks);
+        if (sim.restoresSnapshots()) {
+            every(RecentHighWatermarks.STORE_EVERY_MS, this::storeRecentMarks);
+        }
         every(STORED_POINTS_MS, this::storePoints);
         every(Controllers.HEARTBEAT_MS, this::checkLease);
         every(RETENTION_MS, this::applyRetention);
@@ -526,6 +530,15 @@ public final class Process {
         Map<PartitionId, Long> marks = new HashMap<>();
         hosts().forEach(host -> marks.put(host.id(), host.highWatermark()));
         pool(3_000).execute(() -> store(() -> directory.checkpointHighWatermarks(marks)));
+    }
+
+    private void storeRecentMarks() {
+        try {
+            directory.recentHighWatermarks().store();
+        } catch (IOException e) {
+            // As in production, the broker keeps running.
+            sim.trace().note("recent high watermarks not stored", machine.id());
+        }
     }
 
     private void storePoints() {

@@ -217,6 +217,10 @@ final class Simulation {
         return mix != null ? mix.slow() : seed >= SLOW_FROM && seed < TRANSACTIONS_FROM;
     }
 
+    boolean restoresSnapshots() {
+        return mix != null && mix.snapshots();
+    }
+
     boolean faultsGoOn() {
         return queue.now() < healAt;
     }
@@ -325,7 +329,7 @@ final class Simulation {
         if (slows()) {
             new SlowMachines(this, chance.fork()).next();
         }
-        if (mix != null && mix.snapshots()) {
+        if (restoresSnapshots()) {
             new Snapshots(this, chance.fork(), operator.atlas()).next();
         }
         until(healAt);
