@@ -9,6 +9,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -763,7 +764,11 @@ class EveryVersionTest {
         assertThat(levelChange("tidemark.metadata.level", (short) 99)).isEqualTo(Errors.INVALID_UPDATE_VERSION);
         assertThat(quorum.commands)
                 .contains(new QuorumCommand.FinalizeLevel(
-                        "tidemark.metadata.level", 2, Map.of(101, 3, 102, 3), false, FakeCall.REQUESTER));
+                        "tidemark.metadata.level",
+                        2,
+                        Map.of(101, MetadataLevel.LATEST, 102, MetadataLevel.LATEST),
+                        false,
+                        FakeCall.REQUESTER));
     }
 
     private Optional<Short> finalizedMetadataLevel() throws Exception {
