@@ -124,12 +124,12 @@ class LoopHoldTest {
     void fetchOfTopicsThatCollide() throws IOException {
         FetchRequestData request = new FetchRequestData()
                 .setTopics(rows(
-                        2_000,
+                        4_000,
                         i -> new FetchRequestData.FetchTopic()
                                 .setTopic(colliding(i))
                                 .setPartitions(List.of(new FetchRequestData.FetchPartition()))));
         send(request, 11); // loads and compiles the code that the loop runs
-        assertThat(answer(request, 11).errorCounts()).containsEntry(Errors.UNKNOWN_TOPIC_OR_PARTITION, 2_000);
+        assertThat(answer(request, 11).errorCounts()).containsEntry(Errors.UNKNOWN_TOPIC_OR_PARTITION, 4_000);
     }
 
     @Test
