@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  * that partition: loads it, passes it events, and carries out its effects. Called on the partition loop only.
  */
 public final class CoordinatorHost implements MarkListener {
+    private static final long LOOK_AGAIN_MS = 100;
     private static final long RAISE_AGAIN_MS = 2_000;
 
     private final TransactionContext context;
@@ -37,6 +38,7 @@ public final class CoordinatorHost implements MarkListener {
     private final StateLoader loader;
     private final EarliestTimer timer;
     private final EarliestTimer levelTimer;
+    private final EarliestTimer waitTimer;
     private final Map<Long, Consumer<Answer>> requests = new HashMap<>();
 
     /** Null before the load has ended, and after the leader epoch has. */
@@ -62,6 +64,7 @@ public final class CoordinatorHost implements MarkListener {
         this.loader = new StateLoader(context, loop, partition, epoch, this::loaded);
         this.timer = new EarliestTimer(loop, () -> tell(new CoordinatorEvent.Tick()));
         this.levelTimer = new EarliestTimer(loop, this::requireLevel);
+        this.waitTimer = new EarliestTimer(loop, () -> metadata(this.image));
     }
 
     void start() {
@@ -90,8 +93,13 @@ public final class CoordinatorHost implements MarkListener {
             PartitionState state = newer.partition(id);
             return state == null ? null : new Leaders.Leader(state.leader(), state.leaderEpoch());
         };
+        // B26: time alone can end this wait, so no metadata announces its end.
+        boolean waits = coordinator != null && partition.replica().waitsForSecond();
+        if (waits) {
+            waitTimer.noLaterThan(loop.now().ms() + LOOK_AGAIN_MS);
+        }
         tell(new CoordinatorEvent.MetadataChanged(
-                leaders, !newer.partition(partition.id()).underMinIsr()));
+                leaders, !waits && !newer.partition(partition.id()).underMinIsr()));
     }
 
     void submit(Request request, Consumer<Answer> then) {
@@ -147,6 +155,7 @@ public final class CoordinatorHost implements MarkListener {
         coordinator = null;
         timer.cancel();
         levelTimer.cancel();
+        waitTimer.cancel();
         if (former != null) {
             former.step(loop.now(), context.wallTime(), new CoordinatorEvent.Resigned())
                     .forEach(this::carryOut);

@@ -429,6 +429,11 @@ public final class Replica {
         return leading != null && leading.markBehindEpochStart();
     }
 
+    /** B26: true if this replica leads, and commits nothing until a second one has joined or the lag limit has passed. */
+    public boolean waitsForSecond() {
+        return leading != null && leading.state().comparison().waitsForSecond();
+    }
+
     /** True if a reassignment is adding this replica and is not complete. */
     public boolean isAdded() {
         return state != null && state.adding().contains(settings.self());

@@ -13,7 +13,7 @@ public sealed interface CoordinatorEvent {
     /** The high watermark of the coordinator's partition has moved. */
     record HighWatermarkMoved(long highWatermark) implements CoordinatorEvent {}
 
-    /** @param writable false while the coordinator's partition is below its min ISR */
+    /** @param writable false while the coordinator's partition is below its min ISR, or waits for a second replica (B26) */
     record MetadataChanged(Leaders leaders, boolean writable) implements CoordinatorEvent {}
 
     /** A marker was answered, or its connection has failed. */
