@@ -61,6 +61,9 @@ public final class Coordinator {
     private final ArrayDeque<String> needProducerIds = new ArrayDeque<>();
     private Leaders leaders;
     private boolean writable;
+    /** Until then even the record of T2.24 waits: the leader may still give way to a longer log (B26). */
+    private boolean wasWritable;
+
     private long nextExpiryMs;
 
     // The time and the effects of the step in progress.
@@ -95,7 +98,7 @@ public final class Coordinator {
         if (event instanceof CoordinatorEvent.Requested requested) {
             decide(requested.token(), requested.request(), nowMs + TransactionSettings.PATIENCE_MS);
         } else if (event instanceof CoordinatorEvent.TurnEnded) {
-            if (log.hasUnwritten()) {
+            if (hasUnwritten()) {
                 effects.add(new CoordinatorEffect.Append(log.takeUnwritten()));
             }
         } else if (event instanceof CoordinatorEvent.HighWatermarkMoved moved) {
@@ -289,6 +292,7 @@ public final class Coordinator {
     private void metadata(CoordinatorEvent.MetadataChanged changed) {
         leaders = changed.leaders();
         writable = changed.writable();
+        wasWritable |= writable;
         if (!writable) {
             failAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         }
@@ -332,7 +336,7 @@ public final class Coordinator {
 
     /** True if {@link CoordinatorEvent.TurnEnded} has records to append. */
     public boolean hasUnwritten() {
-        return log.hasUnwritten();
+        return wasWritable && log.hasUnwritten();
     }
 
     /** T2.23: true once the loaded records are replicated. Before that, a request or a question must not see them. */

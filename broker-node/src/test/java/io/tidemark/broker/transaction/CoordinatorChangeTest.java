@@ -86,6 +86,20 @@ class CoordinatorChangeTest {
         assertThat(coordinator.markers).hasSize(1);
     }
 
+    /** B26: a leader that gives way would have to set that record aside. */
+    @Test
+    void t2_24_successorWritesNothingBeforeItsIsrReachesMinIsr() {
+        coordinator.call(add(epoch(5), A));
+        coordinator.call(end(OLD, epoch(5), COMMIT));
+        coordinator.writable(false);
+        coordinator.electWithoutTail();
+        coordinator.replicate();
+        assertThat(coordinator.markers).isEmpty();
+        coordinator.writable(true);
+        coordinator.replicate();
+        assertThat(coordinator.markers).hasSize(1);
+    }
+
     @Test
     void t2_25_waitingRequestsFailAtTheEndOfTheEpoch() {
         coordinator.call(add(epoch(5), A));
