@@ -141,7 +141,7 @@ final class Following {
                     confirmed = true;
                     append(answer, nowMs, effects);
                 } else {
-                    diverged(answer.diverging(), effects);
+                    diverged(answer.diverging(), answer.logStart(), effects);
                 }
             }
             case OFFSET_OUT_OF_RANGE -> {
@@ -262,14 +262,18 @@ final class Following {
                 watchers.markMoved(effects);
             }
         }
-        if (leaderStart > log.logStart() && leaderStart <= log.end()) {
-            log.logStart(leaderStart);
-            effects.add(new Effect.RaiseLogStart(leaderStart));
-            effects.add(new Effect.StoreLogStart(leaderStart));
-            watchers.startMoved(effects);
-        }
+        raiseLogStart(leaderStart, effects);
         leaderMark = -1;
         leaderStart = -1;
+    }
+
+    private void raiseLogStart(long start, Effects effects) {
+        if (start > log.logStart() && start <= log.end()) {
+            log.logStart(start);
+            effects.add(new Effect.RaiseLogStart(start));
+            effects.add(new Effect.StoreLogStart(start));
+            watchers.startMoved(effects);
+        }
     }
 
     /** R4.41: consumers read from this log up to its own high watermark, which is never above the leader's. */
@@ -280,7 +284,7 @@ final class Following {
     }
 
     /** R6.30: truncates to the last offset that both logs can share, unless this replica first claims to lead (B26). */
-    private void diverged(EpochAndOffset leader, Effects effects) {
+    private void diverged(EpochAndOffset leader, long leaderLogStart, Effects effects) {
         Divergence divergence = new Divergence(settings.self(), log, state);
         if (!claimed) {
             claim = divergence.claim(leader);
@@ -290,6 +294,8 @@ final class Following {
                 effects.say(
                         "has records that broker %d lacks after the loss of the whole ISR: its log ends epoch %d at offset %d, this log at %d",
                         state.leader(), leader.epoch(), leader.offset(), log.end());
+                // R3.26: this replica must not lead with records that the leader has deleted.
+                raiseLogStart(Math.min(leaderLogStart, divergence.commonEnd(leader)), effects);
                 return;
             }
         }

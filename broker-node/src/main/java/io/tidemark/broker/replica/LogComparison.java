@@ -3,6 +3,7 @@ package io.tidemark.broker.replica;
 import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.IsrMember;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -14,7 +15,8 @@ import java.util.TreeMap;
  *   elected from outside the ISR, min ISR 1    commit nothing until a second replica joins, or for the lag limit
  *   claim, and nothing committed since         commit nothing, refuse producers; propose the replica once it is active
  *   claim, too late or not founded             answer that the logs diverge; the follower decides what to keep (B27)
- *   claim, open for longer than the lag limit  the same
+ *   claim holds back commits for the lag limit the same
+ *   claim not repeated within the lag limit    forget it
  * </pre>
  *
  * Giving way loses no exposed record. With {@link Claim#MORE} the follower has all that this leader had when the ISR
@@ -83,7 +85,10 @@ final class LogComparison {
         long brokerEpoch = fetch.clock().brokerEpoch();
         Open known = open.get(replica);
         if (known != null && known.brokerEpoch == brokerEpoch) {
-            open.put(replica, new Open(brokerEpoch, fetch.logStart(), known.untilMs, true));
+            long untilMs = harmless(replica, fetch.logStart())
+                    ? nowMs + leader.settings().lagTimeMaxMs()
+                    : known.untilMs;
+            open.put(replica, new Open(brokerEpoch, fetch.logStart(), untilMs, true));
             return true;
         }
         if (leader.isr() instanceof IsrState.GivingWay pending && pending.successor() == replica) {
@@ -96,6 +101,12 @@ final class LogComparison {
         }
         declined.put(replica, brokerEpoch);
         return false;
+    }
+
+    /** True if the claim may stay open: it waits only for the controllers, and no second replica could commit without it. */
+    private boolean harmless(int replica, long logStart) {
+        return leader.isr().isr().size() < leader.partition().smallestVoluntaryIsr()
+                && keepsNothingDeleted(replica, logStart);
     }
 
     /** True if no record was committed since the loss of the ISR, and none is about to be. */
@@ -120,15 +131,14 @@ final class LogComparison {
                                 .offset()
                         == log.endBefore(lossEpoch)
                 && !leader.isr().inMaximalIsr(replica)
-                && (claim == Claim.MORE || proven(replica))
-                && keepsNothingDeleted(replica, fetch.logStart());
+                && (claim == Claim.MORE || proven(replica));
     }
 
     private boolean proven(int replica) {
         return leader.partition().eligible().contains(replica);
     }
 
-    /** R3.26: deletions wait for the ELR, but not for other replicas that are away. */
+    /** R3.26: deletions wait for the ELR. Any other replica must store this log start before it may lead. */
     private boolean keepsNothingDeleted(int replica, long logStart) {
         return logStart >= leader.deletedTo() || proven(replica);
     }
@@ -158,14 +168,18 @@ final class LogComparison {
         if (open.isEmpty()) {
             return;
         }
-        open.forEach((replica, claim) -> {
+        for (int replica : List.copyOf(open.keySet())) {
+            Open claim = open.get(replica);
             BrokerView broker = leader.brokers().get(replica);
-            if (nowMs >= claim.untilMs || broker == null || broker.epoch() > claim.brokerEpoch) {
+            if (broker == null
+                    || broker.epoch() > claim.brokerEpoch
+                    || (nowMs >= claim.untilMs && !harmless(replica, claim.logStart))) {
                 declined.put(replica, claim.brokerEpoch);
+                open.remove(replica);
+            } else if (nowMs >= claim.untilMs) {
+                open.remove(replica);
             }
-        });
-        open.entrySet()
-                .removeIf(entry -> Long.valueOf(entry.getValue().brokerEpoch).equals(declined.get(entry.getKey())));
+        }
     }
 
     long nextDeadlineMs() {

@@ -109,7 +109,9 @@ final class Copy {
                         && replica.stagedEnd() == log.stagedEndOffset(),
                 "log start <= mark <= end, and the replica knows its log (R1.4)");
         Check.that(
-                replica.epochs().truncateFromStart(replica.logStart()).equals(log.epochs()),
+                replica.epochs()
+                        .truncateFromStart(replica.logStart())
+                        .equals(log.epochs().truncateFromStart(replica.logStart())),
                 "the replica knows the history of its log");
     }
 

@@ -47,6 +47,9 @@ final class RestoreChecks {
         /** True once a short leader has had a min ISR of 1. */
         boolean alone;
 
+        /** True once a short leader has had a higher min ISR. An operator who lowers it to 1 ends the wait. */
+        boolean held;
+
         final List<MissingRecords> givenUp = new ArrayList<>();
     }
 
@@ -100,7 +103,8 @@ final class RestoreChecks {
             return false;
         }
         long waitedMs = (sim.queue().now() - doubt.shortSince) / 1_000;
-        return doubt.joinedByShort || (doubt.alone && waitedMs >= sim.profile().lagTimeMaxMs() - 1);
+        return doubt.joinedByShort
+                || (doubt.alone && (doubt.held || waitedMs >= sim.profile().lagTimeMaxMs() - 1));
     }
 
     /** Records that the latest leader lacks exposed records. */
@@ -191,6 +195,7 @@ final class RestoreChecks {
         if (doubt.missing != null && state.hasLeader() && !doubt.complete.contains(state.leader())) {
             doubt.behind.addAll(state.isr());
             doubt.alone |= state.minIsr() == 1;
+            doubt.held |= state.minIsr() > 1;
             doubt.joinedByShort |=
                     state.isr().stream().anyMatch(id -> id != state.leader() && !doubt.complete.contains(id));
         }
