@@ -27,7 +27,7 @@ git -C "$ROOT" archive "$revision" pom.xml .mvn shared-model metadata-quorum bro
 # Neither its tests are compiled nor its code is checked: a revision that was committed has passed both.
 sed -i '/-Xplugin:ErrorProne/d' "$sources/pom.xml"
 (cd "$sources" && mvn -B -q -Dmaven.test.skip=true -Dspotless.check.skip=true test-compile jar:jar \
-  dependency:copy-dependencies@lib -pl broker-node -am) || die "the build of revision $revision failed"
+  dependency:copy-dependencies@lib -DincludeScope=runtime -pl broker-node -am) || die "the build of revision $revision failed"
 rm -rf "$target"
 mkdir -p "$target"
 cp "$sources"/broker-node/target/lib/*.jar "$target"
