@@ -84,7 +84,8 @@ record Divergence(int self, LogView log, PartitionState state) {
     private boolean lostByItsWriter(int epoch) {
         LeaderHistory history = state.history();
         int writer = history.leaderOf(epoch);
-        return history.prevailedSince(writer, epoch) || (writer == state.leader() && history.lossOfIsrEpoch() > epoch);
+        int lossEpoch = history.lossOfIsrEpoch();
+        return lossEpoch > epoch && (writer == state.leader() || writer == history.leaderOf(lossEpoch));
     }
 
     private boolean hasRecordsFrom(long offset) {

@@ -110,17 +110,6 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom) {
         return uncommittedFrom >= 0 ? uncommittedFrom : lossOfIsrEpoch();
     }
 
-    /** True if the broker was elected after a loss of the whole ISR, later than this epoch, and kept its log. */
-    public boolean prevailedSince(int broker, int epoch) {
-        for (int i = 0; i < elections.size(); i++) {
-            Election election = elections.get(i);
-            if (election.leader() == broker && election.epoch() > epoch && election.followsLossOfIsr() && !gaveWay(i)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** True if the broker has handed the partition to a longer log later than this epoch. */
     public boolean gaveWaySince(int broker, int epoch) {
         for (int i = 0; i < elections.size(); i++) {

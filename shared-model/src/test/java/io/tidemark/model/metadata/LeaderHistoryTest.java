@@ -73,8 +73,7 @@ class LeaderHistoryTest {
         change(2, List.of(2), false, true);
         assertThat(history().comparedBefore()).isEqualTo(2);
         assertThat(history().gaveWaySince(1, 0)).isTrue();
-        assertThat(history().prevailedSince(1, 0)).isFalse();
-        assertThat(history().prevailedSince(2, 0)).isTrue();
+        assertThat(history().lossOfIsrEpoch()).isEqualTo(3);
 
         elect(null, 2, 1);
         elect(null, 2);
