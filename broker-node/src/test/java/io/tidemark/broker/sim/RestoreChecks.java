@@ -29,7 +29,7 @@ final class RestoreChecks {
 
     /** What is known of a partition in doubt. */
     private static final class Doubt {
-        /** The restored broker, and those that have joined the ISR of a short leader. */
+        /** The restored broker, those that have joined the ISR of a short leader, and those that came too late. */
         final Set<Integer> behind = new HashSet<>();
 
         /** The exposed batches that the latest leader lacks; null if it has all. */
@@ -154,6 +154,10 @@ final class RestoreChecks {
     /** Records that a replica has truncated its log. */
     void truncated(int broker, PartitionHost host) {
         truncations.add(host.name() + " " + broker);
+        if (mayBeTooLate(host.id())) {
+            // Its copy of the missing records is in a file now, which checkSetAside verifies.
+            doubts.get(host.id()).behind.add(broker);
+        }
     }
 
     /**
