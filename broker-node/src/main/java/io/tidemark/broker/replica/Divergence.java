@@ -31,24 +31,25 @@ record Divergence(int self, LogView log, PartitionState state) {
 
     /**
      * B26: returns what this replica tells the leader before it truncates; null if it has no claim to lead. Only records
-     * from before the loss of the ISR count. A log that has given way, or a copy of it, does not take the lead back.
+     * from before the loss of the ISR count, unless an unclean election has given them up. A log that has given way, or
+     * a copy of it, does not take the lead back.
      */
     Claim claim(EpochAndOffset leader) {
         LeaderHistory history = state.history();
         long common = commonEnd(leader);
         long end = log.endBefore(history.comparedBefore());
-        if (Math.max(common, log.logStart()) >= end) {
+        int last = log.epochs().epochAt(end - 1);
+        if (Math.max(common, log.logStart()) >= end || !history.cleanSince(last)) {
             return null;
         }
         EpochAndOffset ours = log.epochs().endOffsetFor(leader.epoch(), log.end());
         if (ours.epoch() == leader.epoch() && ours.offset() >= leader.offset()) {
             return Claim.MORE;
         }
-        int last = log.epochs().epochAt(end - 1);
         if (history.gaveWaySince(self, last)) {
             return null;
         }
-        if (common < log.highWatermark() && history.cleanSince(last)) {
+        if (common < log.highWatermark()) {
             return Claim.MORE;
         }
         boolean later = last > leader.epoch() && !history.gaveWaySince(history.leaderOf(last), last);

@@ -269,9 +269,13 @@ final class Following {
 
     private void raiseLogStart(long start, Effects effects) {
         if (start > log.logStart() && start <= log.end()) {
+            long before = log.highWatermark();
             log.logStart(start);
             effects.add(new Effect.RaiseLogStart(start));
             effects.add(new Effect.StoreLogStart(start));
+            if (log.highWatermark() != before) {
+                effects.add(new Effect.HighWatermarkMoved(log.highWatermark()));
+            }
             watchers.startMoved(effects);
         }
     }
