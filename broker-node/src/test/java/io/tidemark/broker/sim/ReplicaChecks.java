@@ -452,7 +452,9 @@ final class ReplicaChecks {
                 continue;
             }
             boolean has = host.replica().logEnd() >= history.end();
-            PartitionHistory.Batch own = one.content.at(last.base());
+            // As in hasAll, a batch below the durable log start does not count: no client can read it.
+            PartitionHistory.Batch own =
+                    last.next() <= LeaderProbe.storedLogStart(host.replica()) ? null : one.content.at(last.base());
             if (!has || own != null && !own.equals(last)) {
                 throw new Violation(
                         state.isr().contains(member) ? "I10" : "I4",
