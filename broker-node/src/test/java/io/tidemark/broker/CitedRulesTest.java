@@ -81,7 +81,7 @@ class CitedRulesTest {
         }
         assertThat(cited).contains("U3.5", "X12");
         Pattern defined = Pattern.compile("\\*\\*" + SECURITY.pattern() + "\\*\\*");
-        assertThat(found(defined, Files.readString(Path.of("../docs/SECURITY-RULES.md"))))
+        assertThat(found(defined, Files.readString(Path.of("../docs/internals/security-rules.md"))))
                 .containsAll(cited);
     }
 

@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/SCENARIOS.md describes exactly the existing verbs, and that errors name file and line. */
+/** Checks that docs/internals/scenarios.md describes exactly the existing verbs, and that errors name file and line. */
 @Tag("core")
 class VerbsTest {
-    private static final Path PAGE = Path.of("../docs/SCENARIOS.md");
+    private static final Path PAGE = Path.of("../docs/internals/scenarios.md");
     private static final Pattern HEADING = Pattern.compile("(?m)^#### (\\S+)\n(?s:(.*?))(?=\n###|\\z)");
 
     private static Map<String, Verb> verbs() {
