@@ -19,7 +19,7 @@ main=(org.openjdk.jmh.Main -foe true)
 case ${1:-} in
   -h | --help) usage; exit 0 ;;
   --quick) shift; options=(-wi 1 -w 500ms -i 1 -r 500ms -f 1) ;;
-  --storage) shift; main=(io.tidemark.broker.log.StorageBench) ;;
+  --storage) shift; main=(io.tidemark.broker.storage.log.StorageBench) ;;
   --*) die "unknown option $1 (--help explains)" ;;
 esac
 

@@ -5,8 +5,8 @@
 # usage: scripts/dev/mutation.sh [OPTIONS] [quorum|replica|transaction]
 #
 #   quorum        only io.tidemark.quorum.core
-#   replica       only io.tidemark.broker.replica
-#   transaction   only io.tidemark.broker.transaction
+#   replica       only io.tidemark.broker.core.replica
+#   transaction   only io.tidemark.broker.core.transaction
 #   --threads N   number of parallel runs (all processors)
 #   --class NAME  only this class and its nested classes; may be given more than once
 #   --survivors   prints each change that no test noticed, not only how many there are by class
@@ -94,7 +94,7 @@ for core in "${cores[@]}"; do
       ;;
     replica | transaction)
       module=broker-node
-      mutate $module "io.tidemark.broker.$core" ''
+      mutate $module "io.tidemark.broker.core.$core" ''
       ;;
   esac
   report "$core" $module/target/mutation/mutations.csv || status=1

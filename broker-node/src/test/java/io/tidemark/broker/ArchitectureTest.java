@@ -8,6 +8,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
@@ -29,6 +30,7 @@ class ArchitectureTest {
     private static final String BROKER = ALL + "broker.";
     private static final String API = BROKER + "api.";
     private static final String QUORUM = ALL + "quorum.";
+    private static final String TOOLS = ALL + "tools";
     private static final String DRILL = ALL + "drill";
     private static final String[] PURE = {
         "io.tidemark.model",
@@ -47,7 +49,7 @@ class ArchitectureTest {
             location -> new ImportOption.DoNotIncludeTests().includes(location) && !location.contains("-tests.jar");
 
     private static final JavaClasses MAIN =
-            new ClassFileImporter().withImportOption(NO_TESTS).importPackages("io.tidemark.broker", DRILL);
+            new ClassFileImporter().withImportOption(NO_TESTS).importPackages("io.tidemark.broker", TOOLS, DRILL);
 
     /** Leaves out the name under which the first release started {@code FormatMain}. */
     private static final JavaClasses SHARED = new ClassFileImporter()
@@ -58,9 +60,24 @@ class ArchitectureTest {
     private static final JavaClasses CONTROLLERS =
             new ClassFileImporter().withImportOption(NO_TESTS).importPackages("io.tidemark.quorum");
 
-    /** What runs partitions, for those above. */
-    private static final List<String> PARTITIONS =
-            List.of("loop", "partition", "controllers", "traffic", "replica", "log", "transaction");
+    /** The packages of a broker. Each uses only those after it. */
+    private static final List<String> LAYERS = List.of(
+            "app", "health", "api", "coordinator", "net", "partition", "controllers", "security", "storage", "core");
+
+    /** The released names of two tools' main classes. */
+    private static final List<String> ENTRY_POINTS = List.of("inspect", "secure");
+
+    /** The packages that run partitions, for those above. */
+    private static final List<String> PARTITIONS = List.of(
+            "partition",
+            "partition.loop",
+            "partition.traffic",
+            "controllers",
+            "core.replica",
+            "core.transaction",
+            "storage.directory",
+            "storage.log",
+            "storage.io");
 
     private static String[] with(List<String> packages, String... others) {
         return Stream.concat(packages.stream(), Stream.of(others)).toArray(String[]::new);
@@ -108,9 +125,16 @@ class ArchitectureTest {
                 .callMethod(System.class, "nanoTime");
     }
 
-    /** Among the broker's own packages, {@code from} uses only {@code allowed} (and itself). */
+    /** Among the broker's own packages, {@code from} uses only {@code allowed} (and itself). No name includes subpackages. */
     private static ArchRule uses(String from, String... allowed) {
-        return usesBelow(BROKER, from, allowed);
+        String[] packages = Stream.of(with(List.of(allowed), from))
+                .map(name -> BROKER + name)
+                .toArray(String[]::new);
+        return noClasses()
+                .that()
+                .resideInAPackage(BROKER + from)
+                .should()
+                .dependOnClassesThat(resideInAPackage(BROKER + "*..").and(not(resideInAnyPackage(packages))));
     }
 
     /**
@@ -151,42 +175,99 @@ class ArchitectureTest {
 
     @Test
     void replicaIsPure() {
-        isPure("replica");
+        isPure("core.replica");
     }
 
     @Test
     void rulesOfTransactionsArePure() {
-        isPure("transaction");
+        isPure("core.transaction");
+    }
+
+    @Test
+    void eachLayerUsesOnlyThoseBelowIt() {
+        for (int i = 0; i < LAYERS.size(); i++) {
+            usesBelow(BROKER, LAYERS.get(i), with(LAYERS.subList(i + 1, LAYERS.size())))
+                    .check(MAIN);
+        }
+    }
+
+    @Test
+    void everyPackageOfTheBrokerBelongsToALayer() {
+        assertThat(MAIN.getPackage("io.tidemark.broker").getSubpackages())
+                .extracting(JavaPackage::getRelativeName)
+                .containsExactlyInAnyOrder(with(LAYERS, with(ENTRY_POINTS)));
     }
 
     @Test
     void brokerPackagesDependOneWay() {
-        uses("replica").check(MAIN);
-        uses("log").check(MAIN);
-        uses("disk", "log").check(MAIN);
-        uses("traffic", "replica").check(MAIN);
-        uses("work", "replica").check(MAIN);
-        uses("controllers", "replica").check(MAIN);
-        uses("compaction", "log").check(MAIN);
-        uses("scrub", "compaction", "log").check(MAIN);
-        uses("partition", "transaction", "scrub", "compaction", "work", "controllers", "traffic", "replica", "log")
+        uses("storage.io").check(MAIN);
+        uses("storage.disk", "storage.io").check(MAIN);
+        uses("storage.log", "storage.io").check(MAIN);
+        uses("storage.directory", "storage.log", "storage.io").check(MAIN);
+        uses("storage.compaction", "storage.directory", "storage.log", "storage.io")
                 .check(MAIN);
-        uses("loop", with(PARTITIONS)).check(MAIN);
-        uses("access").check(MAIN);
-        uses("login").check(MAIN);
-        uses("net", "access", "login", "loop", "log").check(MAIN);
-        uses("quota", "net").check(MAIN);
-        uses("quorum", "controllers", "loop").check(MAIN);
+        uses("storage.scrub", "storage.compaction", "storage.log", "storage.io").check(MAIN);
+        uses("security.access").check(MAIN);
+        uses("security.login").check(MAIN);
+        uses("controllers", "core.replica").check(MAIN);
+        uses("controllers.link", "controllers").check(MAIN);
+        uses("partition.traffic", "core.replica").check(MAIN);
+        uses("partition.work", "core.replica").check(MAIN);
+        uses("partition", with(PARTITIONS, "partition.work", "storage.scrub", "storage.compaction"))
+                .check(MAIN);
+        uses("partition.loop", with(PARTITIONS)).check(MAIN);
+        onlyIn(
+                        BROKER + "partition.loop",
+                        BROKER + "partition.loop",
+                        BROKER + "net..",
+                        BROKER + "coordinator..",
+                        BROKER + "api..",
+                        BROKER + "health",
+                        BROKER + "app..")
+                .check(MAIN);
+        uses("net", "security.access", "security.login", "partition.loop", "storage.log", "storage.io")
+                .check(MAIN);
+        uses("net.quota", "net").check(MAIN);
         // Both ends of a connection share one transport, and the core's types that it carries.
-        uses("peer", with(PARTITIONS, "net", "login", "scrub")).check(MAIN);
+        uses("net.peer", with(PARTITIONS, "net", "security.login", "storage.scrub"))
+                .check(MAIN);
         // The only adapter to Kafka's group coordinator.
-        uses("group", with(PARTITIONS)).check(MAIN);
-        uses("coordinator", with(PARTITIONS, "peer")).check(MAIN);
-        uses("api", with(PARTITIONS, "access", "net", "group", "coordinator")).check(MAIN);
-        // Reaches a cluster only as a client does.
-        uses("secure").check(MAIN);
+        uses("coordinator.group", with(PARTITIONS)).check(MAIN);
+        uses("coordinator.transaction", with(PARTITIONS, "net.peer")).check(MAIN);
+        for (String api : List.of("api", "api.records", "api.admin", "api.groups", "api.transactions")) {
+            uses(api, with(PARTITIONS, "api", "security.access", "net", "coordinator.group", "coordinator.transaction"))
+                    .check(MAIN);
+        }
         // Reads the state of running parts, and changes nothing.
-        uses("health", with(PARTITIONS, "api", "coordinator", "compaction", "scrub"))
+        uses(
+                        "health",
+                        with(
+                                PARTITIONS,
+                                "api",
+                                "api.records",
+                                "coordinator.transaction",
+                                "storage.compaction",
+                                "storage.scrub"))
+                .check(MAIN);
+    }
+
+    @Test
+    void toolsUseOnlyTheStorageOfABroker() {
+        onlyIn(TOOLS + "..", TOOLS + "..", BROKER + "inspect", BROKER + "secure")
+                .check(MAIN);
+        noClasses()
+                .that()
+                .resideInAPackage(TOOLS + "..")
+                .should()
+                .dependOnClassesThat(resideInAPackage(BROKER + "*..").and(not(resideInAPackage(BROKER + "storage.."))))
+                .check(MAIN);
+        // Reaches a cluster only as a client does.
+        noClasses()
+                .that()
+                .resideInAPackage(TOOLS + ".secure")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(BROKER + "*..")
                 .check(MAIN);
     }
 
@@ -236,14 +317,14 @@ class ArchitectureTest {
 
     @Test
     void eachVendorIsUsedInOnePlace() {
-        onlyIn("org.rocksdb..", BROKER + "disk..").check(MAIN);
-        onlyIn("io.netty..", BROKER + "net..", BROKER + "peer..").check(MAIN);
-        onlyIn("org.apache.ratis..", BROKER + "quorum..").check(MAIN);
-        onlyIn("org.apache.kafka.coordinator..", BROKER + "group..", API + "groups..", BROKER + "coordinator..")
+        onlyIn("org.rocksdb..", BROKER + "storage.disk..").check(MAIN);
+        onlyIn("io.netty..", BROKER + "net", BROKER + "net.peer").check(MAIN);
+        onlyIn("org.apache.ratis..", BROKER + "controllers.link..").check(MAIN);
+        onlyIn("org.apache.kafka.coordinator..", BROKER + "coordinator..", API + "groups..")
                 .check(MAIN);
-        onlyIn("org.apache.kafka.metadata.authorizer..", BROKER + "access..", BROKER + "app..")
+        onlyIn("org.apache.kafka.metadata.authorizer..", BROKER + "security.access..", BROKER + "app..")
                 .check(MAIN);
-        onlyIn("org.apache.kafka.image..", BROKER + "group..").check(MAIN);
+        onlyIn("org.apache.kafka.image..", BROKER + "coordinator.group..").check(MAIN);
     }
 
     @Test
@@ -252,7 +333,9 @@ class ArchitectureTest {
         String here = Impure.class.getPackageName();
         assertThat(nothingImpureOfTheBasics(here).evaluate(impure).hasViolation())
                 .isTrue();
-        assertThat(onlyIn("org.rocksdb..", BROKER + "disk..").evaluate(impure).hasViolation())
+        assertThat(onlyIn("org.rocksdb..", BROKER + "storage.disk..")
+                        .evaluate(impure)
+                        .hasViolation())
                 .isTrue();
         assertThat(onlyIn(DRILL + "..", DRILL + "..").evaluate(impure).hasViolation())
                 .isTrue();

@@ -13,7 +13,7 @@ import static org.apache.kafka.common.resource.ResourceType.GROUP;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
-import io.tidemark.broker.access.Rights;
+import io.tidemark.broker.security.access.Rights;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;

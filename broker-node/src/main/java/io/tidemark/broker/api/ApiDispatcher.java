@@ -1,9 +1,9 @@
 package io.tidemark.broker.api;
 
-import io.tidemark.broker.access.Authorization;
-import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.net.CallHandler;
+import io.tidemark.broker.security.access.Authorization;
+import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.tidemark.broker.api;
 
-import io.tidemark.broker.access.Authorization;
-import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.net.Call;
+import io.tidemark.broker.security.access.Authorization;
+import io.tidemark.broker.security.access.Rights;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.access.Authorization;
+import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.Listener;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashMap;

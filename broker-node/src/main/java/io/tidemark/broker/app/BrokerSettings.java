@@ -1,15 +1,15 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.log.LogSettings;
-import io.tidemark.broker.log.TopicSettings;
+import io.tidemark.broker.controllers.link.LinkSettings;
+import io.tidemark.broker.core.replica.LeaderLease;
+import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.net.ConnectionSettings;
 import io.tidemark.broker.net.NetSettings;
-import io.tidemark.broker.peer.FollowerFetchers;
-import io.tidemark.broker.peer.PeerSecurity;
-import io.tidemark.broker.peer.PeerSettings;
-import io.tidemark.broker.quorum.LinkSettings;
-import io.tidemark.broker.replica.LeaderLease;
-import io.tidemark.broker.replica.ReplicaSettings;
+import io.tidemark.broker.net.peer.FollowerFetchers;
+import io.tidemark.broker.net.peer.PeerSecurity;
+import io.tidemark.broker.net.peer.PeerSettings;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.LogConfig;
 import io.tidemark.config.QuorumRpc;

@@ -1,10 +1,10 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.compaction.Cleaner;
-import io.tidemark.broker.log.DiskRoom;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
-import io.tidemark.broker.scrub.Scrubber;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.compaction.Cleaner;
+import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.scrub.Scrubber;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.CleanerConfig;
 import io.tidemark.model.metadata.BrokerKeys;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.quorum.QuorumLink;
+import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.ClusterImage;
 import java.util.concurrent.TimeUnit;

@@ -18,16 +18,16 @@ final class DataPathClasses {
         List<String> loaded = new ArrayList<>(EarlyClasses.load(PartitionId.class, "io.tidemark.model."));
         loaded.addAll(EarlyClasses.load(
                 Broker.class,
-                "io.tidemark.broker.access.FixedRights",
+                "io.tidemark.broker.security.access.FixedRights",
                 "io.tidemark.broker.api.Gather",
                 "io.tidemark.broker.api.records.",
                 "io.tidemark.broker.controllers.",
-                "io.tidemark.broker.log.",
-                "io.tidemark.broker.loop.",
+                "io.tidemark.broker.core.replica.",
                 "io.tidemark.broker.net.",
                 "io.tidemark.broker.partition.",
-                "io.tidemark.broker.peer.",
-                "io.tidemark.broker.replica."));
+                "io.tidemark.broker.storage.directory.",
+                "io.tidemark.broker.storage.io.",
+                "io.tidemark.broker.storage.log."));
         loaded.addAll(EarlyClasses.load(
                 ProduceRequest.class,
                 "org.apache.kafka.common.message.FetchRe",

@@ -1,7 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.health.DiskPressure;
-import io.tidemark.broker.log.DiskRoom;
+import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.node.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Path;

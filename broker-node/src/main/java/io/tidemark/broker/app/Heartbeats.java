@@ -1,6 +1,6 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.replica.LeaderLease;
+import io.tidemark.broker.core.replica.LeaderLease;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;

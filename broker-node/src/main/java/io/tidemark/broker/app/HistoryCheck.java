@@ -1,8 +1,8 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.log.Removal;
-import io.tidemark.broker.quorum.EntryAt;
-import io.tidemark.broker.quorum.QuorumLink;
+import io.tidemark.broker.controllers.link.EntryAt;
+import io.tidemark.broker.controllers.link.QuorumLink;
+import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.OtherClusterException;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.log.Removal;
-import io.tidemark.broker.quorum.EntryAt;
-import io.tidemark.broker.quorum.MetadataListener;
-import io.tidemark.broker.quorum.MetadataListener.IndexedEntry;
-import io.tidemark.broker.quorum.QuorumLink;
+import io.tidemark.broker.controllers.link.EntryAt;
+import io.tidemark.broker.controllers.link.MetadataListener;
+import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
+import io.tidemark.broker.controllers.link.QuorumLink;
+import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumQuery;

@@ -1,9 +1,9 @@
 package io.tidemark.broker.app;
 
 import com.google.common.hash.Hashing;
-import io.tidemark.broker.disk.RealDisk;
-import io.tidemark.broker.quorum.EntryAt;
-import io.tidemark.broker.quorum.MetadataListener.IndexedEntry;
+import io.tidemark.broker.controllers.link.EntryAt;
+import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
+import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery.Recovery;

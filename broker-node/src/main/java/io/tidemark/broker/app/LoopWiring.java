@@ -1,17 +1,17 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.log.TopicSettings;
-import io.tidemark.broker.loop.MonoClock;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.net.LoopHost;
 import io.tidemark.broker.net.NetServer;
+import io.tidemark.broker.net.peer.FollowerFetchers;
+import io.tidemark.broker.net.peer.PeerConnection;
+import io.tidemark.broker.net.peer.PeerSettings;
 import io.tidemark.broker.partition.PartitionPorts;
-import io.tidemark.broker.peer.FollowerFetchers;
-import io.tidemark.broker.peer.PeerConnection;
-import io.tidemark.broker.peer.PeerSettings;
-import io.tidemark.broker.replica.ReplicaSettings;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.MonoClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,11 +1,11 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.access.Authorization;
 import io.tidemark.broker.api.CallContext;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.net.CallHandler;
 import io.tidemark.broker.net.NetServer;
-import io.tidemark.broker.quota.ClientQuotas;
+import io.tidemark.broker.net.quota.ClientQuotas;
+import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.config.BrokerConfig;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;

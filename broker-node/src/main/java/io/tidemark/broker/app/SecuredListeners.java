@@ -1,12 +1,12 @@
 package io.tidemark.broker.app;
 
 import com.google.common.base.Throwables;
-import io.tidemark.broker.login.ListenerValues;
-import io.tidemark.broker.login.Logins;
-import io.tidemark.broker.login.Principals;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.TlsEngines;
-import io.tidemark.broker.peer.PeerSecurity;
+import io.tidemark.broker.net.peer.PeerSecurity;
+import io.tidemark.broker.security.login.ListenerValues;
+import io.tidemark.broker.security.login.Logins;
+import io.tidemark.broker.security.login.Principals;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.Listener;
 import io.tidemark.config.Listeners;

@@ -1,6 +1,5 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.access.Authorization;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.ClusterFeatures;
 import io.tidemark.broker.api.LoginApis;
@@ -9,12 +8,13 @@ import io.tidemark.broker.api.groups.GroupApis;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.api.records.RecordApis;
 import io.tidemark.broker.api.transactions.TransactionApis;
-import io.tidemark.broker.coordinator.TransactionContext;
-import io.tidemark.broker.coordinator.Transactions;
-import io.tidemark.broker.group.Groups;
-import io.tidemark.broker.loop.MetadataPublisher;
-import io.tidemark.broker.loop.Partitions;
-import io.tidemark.broker.quorum.QuorumLink;
+import io.tidemark.broker.controllers.link.QuorumLink;
+import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.Transactions;
+import io.tidemark.broker.partition.loop.MetadataPublisher;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ReplicaSelector;
 import io.tidemark.node.NodeDirectory;

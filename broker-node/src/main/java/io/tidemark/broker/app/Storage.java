@@ -1,16 +1,16 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.disk.BootEvidence;
-import io.tidemark.broker.disk.RealDisk;
-import io.tidemark.broker.disk.RocksDbIndex;
 import io.tidemark.broker.health.RecoveryProgress;
 import io.tidemark.broker.health.SlowMachine;
-import io.tidemark.broker.log.Boot;
-import io.tidemark.broker.log.DataDirectory;
-import io.tidemark.broker.log.Disk;
-import io.tidemark.broker.log.LogSettings;
-import io.tidemark.broker.log.OpenedLog;
-import io.tidemark.broker.log.SyncNotes;
+import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.SyncNotes;
+import io.tidemark.broker.storage.disk.BootEvidence;
+import io.tidemark.broker.storage.disk.RealDisk;
+import io.tidemark.broker.storage.disk.RocksDbIndex;
+import io.tidemark.broker.storage.io.Boot;
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.model.metadata.QuorumCommand.LogRef;
 import io.tidemark.model.metadata.SeatReport;
 import java.io.IOException;

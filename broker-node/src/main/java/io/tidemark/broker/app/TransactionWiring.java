@@ -1,17 +1,17 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.controllers.InternalTopic;
-import io.tidemark.broker.coordinator.ProducerIdSource;
-import io.tidemark.broker.coordinator.TransactionContext;
-import io.tidemark.broker.coordinator.TransactionLevel;
-import io.tidemark.broker.group.Groups;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.controllers.link.QuorumLink;
+import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.TransactionLevel;
+import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.net.NetServer;
-import io.tidemark.broker.peer.PeerConnection;
-import io.tidemark.broker.peer.PeerSecurity;
-import io.tidemark.broker.peer.PeerSettings;
-import io.tidemark.broker.quorum.QuorumLink;
-import io.tidemark.broker.transaction.TransactionSettings;
+import io.tidemark.broker.net.peer.PeerConnection;
+import io.tidemark.broker.net.peer.PeerSecurity;
+import io.tidemark.broker.net.peer.PeerSettings;
+import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.TransactionConfig;
 import io.tidemark.model.metadata.ClusterImage;

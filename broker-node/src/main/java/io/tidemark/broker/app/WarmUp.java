@@ -1,12 +1,12 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.loop.MonoClock;
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
-import io.tidemark.broker.traffic.FetchedFrom;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.MonoClock;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

@@ -1,11 +1,2 @@
-/**
- * Runs the transaction coordinators of this broker, and connects coordinators and partition leaders over the network.
- * The rules are in {@link io.tidemark.broker.transaction}; the classes here carry out their effects.
- *
- * <pre>
- *   Transactions &gt; LoopLinks &gt; LocalCoordinators &gt; CoordinatorHost &gt; MarkerSender &gt; PeerLane
- * </pre>
- *
- * Each class may use those to its right, and all share a {@link io.tidemark.broker.coordinator.TransactionContext}.
- */
+/** Runs the coordinators of groups and of transactions. Each keeps its state in the partitions of an internal topic. */
 package io.tidemark.broker.coordinator;

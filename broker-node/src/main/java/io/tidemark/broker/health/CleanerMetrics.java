@@ -1,13 +1,13 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.compaction.Backlog;
-import io.tidemark.broker.compaction.CompactionStatus;
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.partition.LogCompaction;
 import io.tidemark.broker.partition.LogScrub;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.compaction.Backlog;
+import io.tidemark.broker.storage.compaction.CompactionStatus;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;

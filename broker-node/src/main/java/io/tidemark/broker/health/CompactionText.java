@@ -1,7 +1,7 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.compaction.Backlog;
-import io.tidemark.broker.compaction.CompactionStatus;
+import io.tidemark.broker.storage.compaction.Backlog;
+import io.tidemark.broker.storage.compaction.CompactionStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

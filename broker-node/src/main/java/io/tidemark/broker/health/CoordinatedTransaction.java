@@ -1,7 +1,7 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.transaction.MissingMarker;
-import io.tidemark.broker.transaction.Transaction;
+import io.tidemark.broker.core.transaction.MissingMarker;
+import io.tidemark.broker.core.transaction.Transaction;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.coordinator.CoordinatorHost;
-import io.tidemark.broker.coordinator.TransactionContext;
-import io.tidemark.broker.coordinator.Transactions;
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.transaction.MissingMarker;
-import io.tidemark.broker.transaction.Transaction;
-import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.broker.coordinator.transaction.CoordinatorHost;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.Transactions;
+import io.tidemark.broker.core.transaction.MissingMarker;
+import io.tidemark.broker.core.transaction.Transaction;
+import io.tidemark.broker.core.transaction.TransactionPartition;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,11 +1,11 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.log.DiskRoom;
-import io.tidemark.broker.log.LogSettings;
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;

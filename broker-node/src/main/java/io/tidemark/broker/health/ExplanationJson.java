@@ -1,6 +1,6 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.replica.Explanation;
+import io.tidemark.broker.core.replica.Explanation;
 import io.tidemark.model.metadata.Absences;
 import io.tidemark.model.metadata.ClientImpact;
 import io.tidemark.model.metadata.PartitionState;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.traffic.FetchedFrom;
+import io.tidemark.broker.partition.traffic.FetchedFrom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

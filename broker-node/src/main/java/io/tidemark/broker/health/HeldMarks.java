@@ -1,7 +1,7 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.replica.Explanation;
-import io.tidemark.broker.replica.Explanation.Hold;
+import io.tidemark.broker.core.replica.Explanation;
+import io.tidemark.broker.core.replica.Explanation.Hold;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import java.util.LinkedHashMap;

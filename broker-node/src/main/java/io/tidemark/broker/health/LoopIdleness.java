@@ -1,6 +1,6 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.node.GrowthRate;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.node.Page;
 import java.util.Map;
 

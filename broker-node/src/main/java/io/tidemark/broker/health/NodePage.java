@@ -1,11 +1,11 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.core.replica.Explanation;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.replica.Explanation;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.Page;

@@ -1,9 +1,9 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.log.LogName;
+import io.tidemark.broker.core.replica.Explanation;
+import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.replica.Explanation;
-import io.tidemark.broker.replica.Replica;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.PartitionState;
 

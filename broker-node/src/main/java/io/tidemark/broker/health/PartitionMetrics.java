@@ -1,6 +1,6 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.log.LogName;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.replica.Explanation;
+import io.tidemark.broker.core.replica.Explanation;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.core.replica.Explanation;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.replica.Explanation;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;

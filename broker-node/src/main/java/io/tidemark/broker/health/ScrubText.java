@@ -1,8 +1,8 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.log.Gap;
 import io.tidemark.broker.partition.LogScrub;
-import io.tidemark.broker.scrub.Scrubbable;
+import io.tidemark.broker.storage.log.Gap;
+import io.tidemark.broker.storage.scrub.Scrubbable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

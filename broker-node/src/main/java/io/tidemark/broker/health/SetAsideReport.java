@@ -1,7 +1,7 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.log.SetAsideRecords;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.SetAsideRecords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;

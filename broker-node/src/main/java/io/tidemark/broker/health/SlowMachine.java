@@ -1,7 +1,7 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.loop.MonoClock;
 import io.tidemark.model.MonoTime;
+import io.tidemark.node.MonoClock;
 import java.util.List;
 import java.util.stream.Stream;
 

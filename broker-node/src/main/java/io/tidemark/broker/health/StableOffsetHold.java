@@ -1,8 +1,8 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.transaction.Producer;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.compaction.CompactionStatus;
-import io.tidemark.broker.log.TimestampLookup;
+import io.tidemark.broker.core.replica.Explanation;
 import io.tidemark.broker.partition.LogScrub;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.replica.Explanation;
+import io.tidemark.broker.storage.compaction.CompactionStatus;
+import io.tidemark.broker.storage.log.TimestampLookup;
 import io.tidemark.model.MonoTime;
 
 /**

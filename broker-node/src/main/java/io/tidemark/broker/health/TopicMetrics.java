@@ -1,7 +1,7 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.traffic.Counted;
-import io.tidemark.broker.traffic.Tally;
+import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.loop.MonoClock;
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.core.replica.Explanation;
+import io.tidemark.broker.core.transaction.Answer;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.replica.Explanation;
-import io.tidemark.broker.transaction.Answer;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.node.DiskSpace;
+import io.tidemark.node.MonoClock;
 import io.tidemark.node.Page;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.core.transaction.Answer;
+import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.transaction.Answer;
-import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.Absences;
 import io.tidemark.model.metadata.ClusterImage;

@@ -1,44 +1,16 @@
 package io.tidemark.broker.inspect;
 
 import io.tidemark.node.ProcessStart;
+import io.tidemark.tools.log.LogTool;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
 
-/** Reads the logs of partitions from the data directories of brokers, which may be running, and has them repaired. */
-@Command(
-        name = "log",
-        mixinStandardHelpOptions = true,
-        description = "Reads the logs of partitions from the data directories of brokers.",
-        subcommands = {
-            InspectCommand.class,
-            VerifyCommand.class,
-            CompareCommand.class,
-            RepairCommand.class,
-            SkipCommand.class
-        },
-        exitCodeListHeading = "Exit status:%n",
-        exitCodeList = {
-            "0:done, no damage and no difference found",
-            "1:damage or a difference found, or the command failed",
-            "2:usage"
-        })
-public final class LogMain implements Runnable {
-    private final PrintStream out;
-    private final PrintStream err;
-
-    private LogMain(PrintStream out, PrintStream err) {
-        this.out = out;
-        this.err = err;
-    }
+/** Starts the tool behind {@code scripts/log.sh}. */
+public final class LogMain {
+    private LogMain() {}
 
     public static void main(String[] arguments) {
         ProcessStart.begin();
@@ -46,45 +18,8 @@ public final class LogMain implements Runnable {
                 new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16),
                 false,
                 StandardCharsets.UTF_8);
-        int status = run(out, System.err, arguments);
+        int status = LogTool.run(out, System.err, arguments);
         out.flush();
         System.exit(status);
-    }
-
-    /** Returns the exit status. */
-    public static int run(PrintStream out, PrintStream err, String... arguments) {
-        CommandLine command = new CommandLine(new LogMain(out, err));
-        command.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
-        command.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
-        command.setExecutionExceptionHandler((problem, failed, parsed) -> {
-            err.println("log: " + words(problem));
-            return 1;
-        });
-        command.setUsageHelpLongOptionsMaxWidth(30);
-        return command.execute(arguments);
-    }
-
-    /** Completes the messages of file errors, which are often only the name of the file. */
-    private static String words(Exception problem) {
-        if (problem instanceof NoSuchFileException missing) {
-            return missing.getMessage() + ": no such file or folder";
-        } else if (problem instanceof AccessDeniedException denied) {
-            return denied.getMessage() + ": permission denied";
-        }
-        return problem instanceof IOException ? problem.getMessage() : problem.toString();
-    }
-
-    PrintStream out() {
-        return out;
-    }
-
-    PrintStream err() {
-        return err;
-    }
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(
-                new CommandLine(this), "expected a command: inspect, verify, compare, repair or skip");
     }
 }

@@ -1,2 +1,2 @@
-/** The tool behind {@code scripts/log.sh}: reads the logs of partitions from the files of brokers. */
+/** Holds the released name of the main class of {@link io.tidemark.tools.log}. */
 package io.tidemark.broker.inspect;

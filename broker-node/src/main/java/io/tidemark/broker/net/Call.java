@@ -1,7 +1,7 @@
 package io.tidemark.broker.net;
 
-import io.tidemark.broker.access.Decisions;
-import io.tidemark.broker.access.Rights;
+import io.tidemark.broker.security.access.Decisions;
+import io.tidemark.broker.security.access.Rights;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.requests.AbstractRequest;

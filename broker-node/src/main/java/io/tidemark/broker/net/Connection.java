@@ -11,7 +11,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.ReferenceCountUtil;
-import io.tidemark.broker.access.Decisions;
+import io.tidemark.broker.security.access.Decisions;
 import io.tidemark.node.Complaints;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.tidemark.broker.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.IllegalReferenceCountException;
-import io.tidemark.broker.access.Decisions;
-import io.tidemark.broker.access.Rights;
+import io.tidemark.broker.security.access.Decisions;
+import io.tidemark.broker.security.access.Rights;
 import java.net.InetAddress;
 import java.util.Deque;
 import java.util.Iterator;

@@ -1,8 +1,8 @@
 package io.tidemark.broker.net;
 
-import io.tidemark.broker.login.ListenerValues;
-import io.tidemark.broker.login.Logins;
-import io.tidemark.broker.login.Principals;
+import io.tidemark.broker.security.login.ListenerValues;
+import io.tidemark.broker.security.login.Logins;
+import io.tidemark.broker.security.login.Principals;
 import io.tidemark.node.MetricSource;
 import java.security.cert.X509Certificate;
 import java.util.function.BooleanSupplier;

@@ -2,7 +2,7 @@ package io.tidemark.broker.net;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.tidemark.broker.loop.HostedLoop;
+import io.tidemark.broker.partition.loop.HostedLoop;
 import io.tidemark.model.MonoTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +99,7 @@ public final class LoopHost implements HostedLoop.Waker {
         return new MonoTime(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
-    /** Returns Netty's event loop, for {@code broker.peer}, the only other package that uses Netty. */
+    /** Returns Netty's event loop, for {@code broker.net.peer}, the only other package that uses Netty. */
     public EventLoop eventLoop() {
         return eventLoop;
     }

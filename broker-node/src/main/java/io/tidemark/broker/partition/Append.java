@@ -1,10 +1,10 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.log.TopicSettings;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.traffic.Counted;
-import io.tidemark.broker.work.Work;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;

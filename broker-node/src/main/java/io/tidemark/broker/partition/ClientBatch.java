@@ -1,7 +1,7 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.log.TopicSettings;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;

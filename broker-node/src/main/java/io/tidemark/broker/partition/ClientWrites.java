@@ -1,8 +1,8 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.replica.Effect;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.work.Work;
+import io.tidemark.broker.core.replica.Effect;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.Work;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;

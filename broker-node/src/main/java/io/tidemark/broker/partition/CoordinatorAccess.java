@@ -1,8 +1,8 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.replica.ReadVerdict;
-import io.tidemark.broker.replica.Replica;
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReadVerdict;
+import io.tidemark.broker.core.replica.Replica;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.BatchCheck;
-import io.tidemark.broker.log.Gap;
-import io.tidemark.broker.log.SegmentLog;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.work.WorkOrder;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.log.BatchCheck;
+import io.tidemark.broker.storage.log.Gap;
+import io.tidemark.broker.storage.log.SegmentLog;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

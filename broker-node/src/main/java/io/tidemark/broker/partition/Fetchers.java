@@ -1,6 +1,6 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.scrub.Copy;
+import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.model.PartitionId;
 import java.util.function.Consumer;
 

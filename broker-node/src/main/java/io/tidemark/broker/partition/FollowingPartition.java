@@ -1,10 +1,10 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.replica.FetchPosition;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.traffic.ReplicationQuota;
-import io.tidemark.broker.work.Work;
+import io.tidemark.broker.core.replica.FetchPosition;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.traffic.ReplicationQuota;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import java.nio.ByteBuffer;
 

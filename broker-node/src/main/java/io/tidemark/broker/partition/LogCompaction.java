@@ -1,14 +1,14 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.compaction.Cleanable;
-import io.tidemark.broker.compaction.Cleaner;
-import io.tidemark.broker.compaction.CompactionStatus;
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.log.NewSegment;
-import io.tidemark.broker.log.SealedLog;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.work.Work;
-import io.tidemark.broker.work.WorkOrder;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.compaction.Cleanable;
+import io.tidemark.broker.storage.compaction.Cleaner;
+import io.tidemark.broker.storage.compaction.CompactionStatus;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.NewSegment;
+import io.tidemark.broker.storage.log.SealedLog;
 import java.util.function.Consumer;
 
 /** Connects the log of one partition with the broker's cleaner, whose calls it moves to the partition loop. */

@@ -1,16 +1,16 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.DamagedLogException;
-import io.tidemark.broker.log.LogChangedException;
-import io.tidemark.broker.log.NewSegment;
-import io.tidemark.broker.log.SealedLog;
-import io.tidemark.broker.log.SealedSegment;
-import io.tidemark.broker.log.SegmentLog;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.scrub.Copy;
-import io.tidemark.broker.scrub.SegmentRepair;
-import io.tidemark.broker.work.Work;
-import io.tidemark.broker.work.WorkOrder;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.io.DamagedLogException;
+import io.tidemark.broker.storage.io.LogChangedException;
+import io.tidemark.broker.storage.log.NewSegment;
+import io.tidemark.broker.storage.log.SealedLog;
+import io.tidemark.broker.storage.log.SealedSegment;
+import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.scrub.Copy;
+import io.tidemark.broker.storage.scrub.SegmentRepair;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;

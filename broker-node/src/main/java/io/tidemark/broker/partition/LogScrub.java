@@ -1,13 +1,13 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.Gap;
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.log.SealedLog;
-import io.tidemark.broker.log.SealedSegment;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.scrub.Scrubbable;
-import io.tidemark.broker.scrub.Scrubber;
-import io.tidemark.broker.work.WorkOrder;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.log.Gap;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.SealedLog;
+import io.tidemark.broker.storage.log.SealedSegment;
+import io.tidemark.broker.storage.scrub.Scrubbable;
+import io.tidemark.broker.storage.scrub.Scrubber;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.metadata.RepairOrder;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.DeletedSegments;
-import io.tidemark.broker.log.SegmentLog;
-import io.tidemark.broker.log.TimestampLookup;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.work.Work;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.storage.log.DeletedSegments;
+import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.log.TimestampLookup;
 import java.time.Instant;
 
 /**

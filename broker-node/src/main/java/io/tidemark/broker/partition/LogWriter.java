@@ -1,13 +1,13 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.FlushTask;
-import io.tidemark.broker.log.LogStore;
-import io.tidemark.broker.log.SegmentLog;
-import io.tidemark.broker.log.TopicSettings;
-import io.tidemark.broker.replica.Replica;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.work.Work;
-import io.tidemark.broker.work.WorkOrder;
+import io.tidemark.broker.core.replica.Replica;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.directory.LogStore;
+import io.tidemark.broker.storage.log.FlushTask;
+import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.traffic.Tally;
+import io.tidemark.broker.partition.traffic.Tally;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import java.util.concurrent.Executor;

@@ -1,13 +1,13 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.ProducerState;
-import io.tidemark.broker.transaction.Marker;
-import io.tidemark.broker.transaction.Participant;
-import io.tidemark.broker.transaction.ParticipantEffect;
-import io.tidemark.broker.transaction.ParticipantEvent;
-import io.tidemark.broker.transaction.Producer;
-import io.tidemark.broker.transaction.ProducerView;
-import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.broker.core.transaction.Marker;
+import io.tidemark.broker.core.transaction.Participant;
+import io.tidemark.broker.core.transaction.ParticipantEffect;
+import io.tidemark.broker.core.transaction.ParticipantEvent;
+import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.core.transaction.ProducerView;
+import io.tidemark.broker.core.transaction.TransactionPartition;
+import io.tidemark.broker.storage.log.ProducerState;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.HashMap;
 import java.util.List;

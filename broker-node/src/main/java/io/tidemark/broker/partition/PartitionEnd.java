@@ -2,14 +2,14 @@ package io.tidemark.broker.partition;
 
 import static io.tidemark.broker.partition.OpenPartition.LOG;
 
-import io.tidemark.broker.log.DamagedLogException;
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.log.Removal;
-import io.tidemark.broker.log.SegmentLog;
-import io.tidemark.broker.replica.Effect;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.work.Work;
-import io.tidemark.broker.work.WorkOrder;
+import io.tidemark.broker.core.replica.Effect;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.broker.storage.io.DamagedLogException;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.SegmentLog;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 

@@ -2,9 +2,9 @@ package io.tidemark.broker.partition;
 
 import io.tidemark.broker.controllers.AlterPartitionSender;
 import io.tidemark.broker.controllers.FailedPartitions;
-import io.tidemark.broker.log.LogStore;
-import io.tidemark.broker.scrub.ReadErrors;
-import io.tidemark.broker.traffic.ReplicationQuotas;
+import io.tidemark.broker.partition.traffic.ReplicationQuotas;
+import io.tidemark.broker.storage.directory.LogStore;
+import io.tidemark.broker.storage.scrub.ReadErrors;
 import java.util.concurrent.Executor;
 
 /**

@@ -1,12 +1,12 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.SegmentLog;
-import io.tidemark.broker.log.TimestampLookup;
-import io.tidemark.broker.replica.EpochQuery;
-import io.tidemark.broker.replica.Fetch;
-import io.tidemark.broker.replica.OffsetQuery;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.work.Work;
+import io.tidemark.broker.core.replica.EpochQuery;
+import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.core.replica.OffsetQuery;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.log.TimestampLookup;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.util.Optional;

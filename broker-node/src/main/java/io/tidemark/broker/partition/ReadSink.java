@@ -1,7 +1,7 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.AbortedTransaction;
-import io.tidemark.broker.log.FileSlice;
+import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.MonoTime;
 
 /**

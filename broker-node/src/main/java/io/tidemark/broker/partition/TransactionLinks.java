@@ -1,9 +1,9 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.transaction.Answer;
-import io.tidemark.broker.transaction.Marker;
-import io.tidemark.broker.transaction.Request;
-import io.tidemark.broker.transaction.TransactionSettings;
+import io.tidemark.broker.core.transaction.Answer;
+import io.tidemark.broker.core.transaction.Marker;
+import io.tidemark.broker.core.transaction.Request;
+import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.function.Consumer;
 

@@ -1,8 +1,8 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.SegmentLog;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.work.Work;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.storage.log.SegmentLog;
 
 /** Pauses a partition while its log derives the transactions from the batches again (T3.17, G3.12). */
 final class TransactionRebuild extends Work {

@@ -1,11 +1,11 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.transaction.Marker;
-import io.tidemark.broker.transaction.MarkerVerdict;
-import io.tidemark.broker.transaction.Participant;
-import io.tidemark.broker.transaction.ParticipantEvent;
-import io.tidemark.broker.transaction.Producer;
+import io.tidemark.broker.core.transaction.Marker;
+import io.tidemark.broker.core.transaction.MarkerVerdict;
+import io.tidemark.broker.core.transaction.Participant;
+import io.tidemark.broker.core.transaction.ParticipantEvent;
+import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;

@@ -1,14 +1,14 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.compaction.BatchBuilder;
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.log.LogStartStore;
-import io.tidemark.broker.log.SegmentLog;
-import io.tidemark.broker.replica.Effect;
-import io.tidemark.broker.replica.Replica;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.traffic.Counted;
-import io.tidemark.broker.work.WorkOrder;
+import io.tidemark.broker.core.replica.Effect;
+import io.tidemark.broker.core.replica.Replica;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.compaction.BatchBuilder;
+import io.tidemark.broker.storage.directory.LogStartStore;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

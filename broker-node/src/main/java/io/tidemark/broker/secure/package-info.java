@@ -1,5 +1,2 @@
-/**
- * The program behind {@code cluster.sh secure} and {@code cluster.sh user} (U7). It keeps the issuers, certificates and
- * passwords of a cluster on the operator's machine, and reaches the nodes only as a client does.
- */
+/** Holds the released name of the main class of {@link io.tidemark.tools.secure}. */
 package io.tidemark.broker.secure;

@@ -1,6 +1,6 @@
 package io.tidemark.drill.run;
 
-import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.drill.ReadRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;

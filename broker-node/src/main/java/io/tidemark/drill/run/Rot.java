@@ -1,9 +1,9 @@
 package io.tidemark.drill.run;
 
-import io.tidemark.broker.disk.RealDisk;
-import io.tidemark.broker.log.BatchCursor;
-import io.tidemark.broker.log.Disk;
-import io.tidemark.broker.log.PartitionFiles;
+import io.tidemark.broker.storage.disk.RealDisk;
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.log.BatchCursor;
+import io.tidemark.broker.storage.log.PartitionFiles;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
 import io.tidemark.node.ClientSettings;

@@ -3,7 +3,7 @@ package io.tidemark.broker.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
-import io.tidemark.broker.access.Rights;
+import io.tidemark.broker.security.access.Rights;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.InitProducerIdRequestData;

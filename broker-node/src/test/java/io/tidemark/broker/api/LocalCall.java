@@ -1,9 +1,9 @@
 package io.tidemark.broker.api;
 
-import io.tidemark.broker.access.Decisions;
-import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.net.Allowance;
 import io.tidemark.broker.net.Call;
+import io.tidemark.broker.security.access.Decisions;
+import io.tidemark.broker.security.access.Rights;
 import java.net.InetAddress;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;

@@ -2,10 +2,10 @@ package io.tidemark.broker.api;
 
 import io.tidemark.broker.api.admin.AdminApis;
 import io.tidemark.broker.api.transactions.InitProducerIdHandler;
-import io.tidemark.broker.coordinator.ProducerIdSource;
-import io.tidemark.broker.group.GroupConfigs;
-import io.tidemark.broker.group.GroupSettings;
-import io.tidemark.broker.transaction.Answer;
+import io.tidemark.broker.coordinator.group.GroupConfigs;
+import io.tidemark.broker.coordinator.group.GroupSettings;
+import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
+import io.tidemark.broker.core.transaction.Answer;
 import io.tidemark.config.AutoTopicCreation;
 import io.tidemark.config.KeyValues;
 import io.tidemark.config.NodeRole;

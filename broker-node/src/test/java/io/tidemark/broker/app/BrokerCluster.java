@@ -1,7 +1,7 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.model.PartitionId;

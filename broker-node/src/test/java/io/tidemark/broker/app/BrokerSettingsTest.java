@@ -2,7 +2,7 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.log.LogSettings;
+import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.inspect.LogMain;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.tools.log.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -209,7 +209,7 @@ class DamagedPartitionTest {
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         String where = " --timeout 60 --bootstrap " + cluster.bootstrap() + " --brokers 1@127.0.0.1:"
                 + cluster.healthPort(1) + ",2@127.0.0.1:" + cluster.healthPort(2);
-        assertThat(LogMain.run(out, out, (command + where).split(" ")))
+        assertThat(LogTool.run(out, out, (command + where).split(" ")))
                 .as("%s", bytes)
                 .isEqualTo(status);
         return bytes.toString(StandardCharsets.UTF_8);

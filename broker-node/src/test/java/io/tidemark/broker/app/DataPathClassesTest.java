@@ -3,7 +3,7 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.records.ProduceHandler;
-import io.tidemark.broker.replica.Replica;
+import io.tidemark.broker.core.replica.Replica;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

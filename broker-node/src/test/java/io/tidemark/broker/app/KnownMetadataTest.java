@@ -3,8 +3,8 @@ package io.tidemark.broker.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.quorum.EntryAt;
-import io.tidemark.broker.quorum.MetadataListener.IndexedEntry;
+import io.tidemark.broker.controllers.link.EntryAt;
+import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
 import io.tidemark.model.metadata.QuorumQuery.Recovery;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.access.Authorization;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.net.Allowance;
-import io.tidemark.broker.quota.ClientQuotas;
+import io.tidemark.broker.net.quota.ClientQuotas;
+import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.model.metadata.QuotaEntity;

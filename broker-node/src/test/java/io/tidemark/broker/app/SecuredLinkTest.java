@@ -3,8 +3,8 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.broker.quorum.LinkSettings;
-import io.tidemark.broker.quorum.QuorumLink;
+import io.tidemark.broker.controllers.link.LinkSettings;
+import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.QuorumRpc;

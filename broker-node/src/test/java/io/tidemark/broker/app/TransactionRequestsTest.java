@@ -3,9 +3,9 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.net.RawClient;
-import io.tidemark.broker.transaction.Producer;
+import io.tidemark.broker.storage.log.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.disk.RealDisk;
-import io.tidemark.broker.log.SetAsideRecords;
+import io.tidemark.broker.storage.disk.RealDisk;
+import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
 import java.io.IOException;

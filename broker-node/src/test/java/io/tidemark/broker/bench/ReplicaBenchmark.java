@@ -1,13 +1,13 @@
 package io.tidemark.broker.bench;
 
-import io.tidemark.broker.replica.BrokerView;
-import io.tidemark.broker.replica.Effects;
-import io.tidemark.broker.replica.Fetch;
-import io.tidemark.broker.replica.ReadVerdict;
-import io.tidemark.broker.replica.Replica;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.replica.ReplicaSettings;
-import io.tidemark.broker.replica.SessionClock;
+import io.tidemark.broker.core.replica.BrokerView;
+import io.tidemark.broker.core.replica.Effects;
+import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.core.replica.ReadVerdict;
+import io.tidemark.broker.core.replica.Replica;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.core.replica.SessionClock;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;

@@ -1,11 +1,11 @@
 package io.tidemark.broker.bench;
 
-import io.tidemark.broker.disk.RealDisk;
-import io.tidemark.broker.disk.RocksDbIndex;
-import io.tidemark.broker.log.DataDirectory;
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.log.LogSettings;
-import io.tidemark.broker.log.SegmentLog;
+import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.disk.RealDisk;
+import io.tidemark.broker.storage.disk.RocksDbIndex;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.tidemark.broker.controllers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ErrorCode;

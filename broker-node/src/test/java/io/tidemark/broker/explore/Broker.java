@@ -1,16 +1,16 @@
 package io.tidemark.broker.explore;
 
-import io.tidemark.broker.replica.Effect;
-import io.tidemark.broker.replica.Effects;
-import io.tidemark.broker.replica.Fetch;
-import io.tidemark.broker.replica.FetchPosition;
-import io.tidemark.broker.replica.LeaderLease;
-import io.tidemark.broker.replica.LeaderProbe;
-import io.tidemark.broker.replica.ReadVerdict;
-import io.tidemark.broker.replica.Replica;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.replica.ReplicaSettings;
-import io.tidemark.broker.replica.SessionClock;
+import io.tidemark.broker.core.replica.Effect;
+import io.tidemark.broker.core.replica.Effects;
+import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.core.replica.FetchPosition;
+import io.tidemark.broker.core.replica.LeaderLease;
+import io.tidemark.broker.core.replica.LeaderProbe;
+import io.tidemark.broker.core.replica.ReadVerdict;
+import io.tidemark.broker.core.replica.Replica;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.core.replica.SessionClock;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;

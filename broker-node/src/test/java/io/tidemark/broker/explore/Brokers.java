@@ -1,8 +1,8 @@
 package io.tidemark.broker.explore;
 
-import io.tidemark.broker.replica.Effect;
-import io.tidemark.broker.replica.FetchPosition;
-import io.tidemark.broker.replica.Replica;
+import io.tidemark.broker.core.replica.Effect;
+import io.tidemark.broker.core.replica.FetchPosition;
+import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.PartitionState;

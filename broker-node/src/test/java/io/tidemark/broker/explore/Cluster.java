@@ -1,6 +1,6 @@
 package io.tidemark.broker.explore;
 
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;

@@ -3,7 +3,7 @@ package io.tidemark.broker.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.broker.replica.SessionClock;
+import io.tidemark.broker.core.replica.SessionClock;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.explore;
 
-import io.tidemark.broker.replica.BrokerView;
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.BrokerView;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.Check;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.explore;
 
-import io.tidemark.broker.replica.FetchPosition;
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.FetchPosition;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.explore;
 
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.metadata.QuorumCommand.AlterPartition;
 
 /** A message in flight; it may take any time and arrive in any order. */

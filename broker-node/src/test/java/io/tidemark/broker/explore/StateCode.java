@@ -1,8 +1,8 @@
 package io.tidemark.broker.explore;
 
-import io.tidemark.broker.replica.LeaderLease;
-import io.tidemark.broker.replica.ReplicaSettings;
-import io.tidemark.broker.replica.SessionClock;
+import io.tidemark.broker.core.replica.LeaderLease;
+import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.core.replica.SessionClock;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;

@@ -2,11 +2,11 @@ package io.tidemark.broker.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.replica.Explanation;
-import io.tidemark.broker.replica.Explanation.Absence;
-import io.tidemark.broker.replica.Explanation.Hold;
-import io.tidemark.broker.traffic.FetchedFrom;
+import io.tidemark.broker.core.replica.Explanation;
+import io.tidemark.broker.core.replica.Explanation.Absence;
+import io.tidemark.broker.core.replica.Explanation.Hold;
+import io.tidemark.broker.partition.traffic.FetchedFrom;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.PartitionState;

@@ -2,8 +2,8 @@ package io.tidemark.broker.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.core.replica.Explanation;
 import io.tidemark.broker.partition.LogScrub;
-import io.tidemark.broker.replica.Explanation;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Absences;

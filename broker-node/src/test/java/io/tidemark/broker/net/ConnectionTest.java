@@ -3,7 +3,7 @@ package io.tidemark.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.loop.HostedLoop;
+import io.tidemark.broker.partition.loop.HostedLoop;
 import io.tidemark.model.MonoTime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

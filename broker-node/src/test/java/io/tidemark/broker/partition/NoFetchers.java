@@ -1,7 +1,7 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.loop.LoopFetchers;
-import io.tidemark.broker.scrub.Copy;
+import io.tidemark.broker.partition.loop.LoopFetchers;
+import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import java.util.function.Consumer;

@@ -2,10 +2,10 @@ package io.tidemark.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.work.WorkOrder;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.model.MonoTime;
 import java.util.ArrayList;
 import java.util.List;

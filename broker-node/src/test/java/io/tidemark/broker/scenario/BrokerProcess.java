@@ -1,14 +1,14 @@
 package io.tidemark.broker.scenario;
 
-import io.tidemark.broker.log.DataDirectory;
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.log.LogSettings;
-import io.tidemark.broker.log.OpenedLog;
-import io.tidemark.broker.replica.BrokerView;
-import io.tidemark.broker.replica.LeaderLease;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.replica.ReplicaSettings;
-import io.tidemark.broker.replica.SessionClock;
+import io.tidemark.broker.core.replica.BrokerView;
+import io.tidemark.broker.core.replica.LeaderLease;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.core.replica.SessionClock;
+import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;

@@ -1,10 +1,10 @@
 package io.tidemark.broker.scenario;
 
-import io.tidemark.broker.replica.EpochQuery;
-import io.tidemark.broker.replica.Fetch;
-import io.tidemark.broker.replica.OffsetQuery;
-import io.tidemark.broker.replica.ReadVerdict;
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.EpochQuery;
+import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.core.replica.OffsetQuery;
+import io.tidemark.broker.core.replica.ReadVerdict;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.scenario;
 
-import io.tidemark.broker.log.LogName;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -159,7 +159,7 @@ final class Cluster {
         for (BrokerProcess process : running()) {
             for (Copy copy : process.copies().values()) {
                 if (copy.replica().nextDeadlineMs(new MonoTime(now)) <= now) {
-                    copy.step(new io.tidemark.broker.replica.ReplicaEvent.Tick());
+                    copy.step(new io.tidemark.broker.core.replica.ReplicaEvent.Tick());
                 }
             }
         }

@@ -1,12 +1,12 @@
 package io.tidemark.broker.scenario;
 
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.replica.Fetch;
-import io.tidemark.broker.replica.FetchPosition;
-import io.tidemark.broker.replica.OffsetQuery;
-import io.tidemark.broker.replica.ReadVerdict;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.replica.SessionClock;
+import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.core.replica.FetchPosition;
+import io.tidemark.broker.core.replica.OffsetQuery;
+import io.tidemark.broker.core.replica.ReadVerdict;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.SessionClock;
+import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ErrorCode;

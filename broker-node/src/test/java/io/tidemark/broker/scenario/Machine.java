@@ -1,9 +1,9 @@
 package io.tidemark.broker.scenario;
 
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.log.LogOnDisk;
-import io.tidemark.broker.log.MemoryOffsetIndex;
-import io.tidemark.broker.log.SimDisk;
+import io.tidemark.broker.storage.directory.LogOnDisk;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.MemoryOffsetIndex;
+import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;

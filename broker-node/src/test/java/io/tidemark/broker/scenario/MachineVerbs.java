@@ -1,7 +1,7 @@
 package io.tidemark.broker.scenario;
 
-import io.tidemark.broker.replica.LeaderProbe;
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.LeaderProbe;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

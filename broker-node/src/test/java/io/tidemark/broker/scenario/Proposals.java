@@ -1,7 +1,7 @@
 package io.tidemark.broker.scenario;
 
-import io.tidemark.broker.replica.Effect;
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.Effect;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;

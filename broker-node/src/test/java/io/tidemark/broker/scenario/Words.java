@@ -1,7 +1,7 @@
 package io.tidemark.broker.scenario;
 
-import io.tidemark.broker.replica.FetchPosition;
-import io.tidemark.broker.replica.LeaderProbe;
+import io.tidemark.broker.core.replica.FetchPosition;
+import io.tidemark.broker.core.replica.LeaderProbe;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.metadata.Floor;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.coordinator.TransactionContext;
-import io.tidemark.broker.transaction.TransactionState;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import java.nio.ByteBuffer;

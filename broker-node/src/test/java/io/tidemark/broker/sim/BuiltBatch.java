@@ -1,8 +1,8 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.partition.ClientBatch;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;
 

@@ -1,11 +1,11 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.controllers.QuorumPort;
-import io.tidemark.broker.log.DataDirectory;
-import io.tidemark.broker.log.OpenedLog;
-import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.replica.Replica;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataEntry;

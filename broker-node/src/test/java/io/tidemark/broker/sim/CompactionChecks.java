@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.IndexEntry;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.io.IndexEntry;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.BitSet;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.BatchHeader;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.ByteBuffer;

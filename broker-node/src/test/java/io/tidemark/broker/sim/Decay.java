@@ -1,10 +1,10 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.SealedSegment;
+import io.tidemark.broker.core.replica.Explanation;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.replica.Explanation;
-import io.tidemark.broker.replica.ReplicaEvent;
-import io.tidemark.broker.scrub.Scrubber;
+import io.tidemark.broker.storage.log.SealedSegment;
+import io.tidemark.broker.storage.scrub.Scrubber;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

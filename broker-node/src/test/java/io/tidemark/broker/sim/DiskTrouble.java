@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.SimDisk;
+import io.tidemark.broker.storage.log.SimDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,18 +1,18 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.coordinator.TransactionContext;
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.core.transaction.Marker;
+import io.tidemark.broker.core.transaction.OffsetCommitOrder;
+import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.ClientBatch;
 import io.tidemark.broker.partition.MarkListener;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.TransactionWrites;
 import io.tidemark.broker.partition.TransactionalWrite;
-import io.tidemark.broker.transaction.Marker;
-import io.tidemark.broker.transaction.OffsetCommitOrder;
-import io.tidemark.broker.transaction.Producer;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;

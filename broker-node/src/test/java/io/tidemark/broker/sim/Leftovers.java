@@ -1,9 +1,9 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.loop.PartitionLoop;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.traffic.FetchedFrom;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.traffic.FetchedFrom;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;

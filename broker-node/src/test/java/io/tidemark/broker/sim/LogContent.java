@@ -1,8 +1,8 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.log.LogName;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.LogName;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.Boot;
-import io.tidemark.broker.log.Disk;
-import io.tidemark.broker.log.MemoryOffsetIndex;
-import io.tidemark.broker.log.SimDisk;
-import io.tidemark.broker.log.SyncNotes;
+import io.tidemark.broker.storage.directory.SyncNotes;
+import io.tidemark.broker.storage.io.Boot;
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.log.MemoryOffsetIndex;
+import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.SimDisk;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;

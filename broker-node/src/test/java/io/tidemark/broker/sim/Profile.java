@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.LogSettings;
+import io.tidemark.broker.storage.log.LogSettings;
 import java.util.EnumSet;
 import java.util.Set;
 

@@ -1,9 +1,9 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.ProducerState;
+import io.tidemark.broker.core.replica.LeaderProbe;
+import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.replica.LeaderProbe;
-import io.tidemark.broker.replica.Replica;
+import io.tidemark.broker.storage.log.ProducerState;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;

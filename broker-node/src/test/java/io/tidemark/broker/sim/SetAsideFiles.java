@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

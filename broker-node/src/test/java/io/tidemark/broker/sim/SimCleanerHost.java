@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.compaction.Cleaner;
+import io.tidemark.broker.storage.compaction.Cleaner;
 
 /** Runs the cleaner of one process on virtual time, in slices so small that faults fall into its rounds. */
 record SimCleanerHost(Simulation sim, Process process, Chance chance, int longestDelayMicros) implements Cleaner.Host {

@@ -2,9 +2,9 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.api.records.RecordBytes;
 import io.tidemark.broker.net.RegionRecords;
-import io.tidemark.broker.peer.PeerCallback;
-import io.tidemark.broker.peer.PeerLink;
-import io.tidemark.broker.peer.PeerResponse;
+import io.tidemark.broker.net.peer.PeerCallback;
+import io.tidemark.broker.net.peer.PeerLink;
+import io.tidemark.broker.net.peer.PeerResponse;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.message.FetchResponseData;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.loop.HostedLoop;
-import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.HostedLoop;
+import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.model.MonoTime;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.transaction.TransactionState;
+import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.broker.sim.Application.Course;
 import io.tidemark.broker.sim.Situations.Cue;
 import io.tidemark.broker.sim.Situations.Moment;
-import io.tidemark.broker.transaction.TransactionState;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.EnumSet;

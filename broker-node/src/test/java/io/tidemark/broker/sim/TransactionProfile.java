@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.transaction.TransactionSettings;
+import io.tidemark.broker.core.transaction.TransactionSettings;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.log.LogName;
+import io.tidemark.broker.storage.log.LogName;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.coordinator.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.sim.TransactionRequests.Target;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;

@@ -1,8 +1,8 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.coordinator.CoordinatorHost;
+import io.tidemark.broker.coordinator.transaction.CoordinatorHost;
+import io.tidemark.broker.core.transaction.StateRecord;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.transaction.StateRecord;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.api.admin;
 
-import io.tidemark.broker.group.GroupConfigs;
+import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerDefaults;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.api.admin.TopicConfigs.Origin;
-import io.tidemark.broker.group.GroupSettings;
+import io.tidemark.broker.coordinator.group.GroupSettings;
 import io.tidemark.config.KafkaKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.KeyValues;

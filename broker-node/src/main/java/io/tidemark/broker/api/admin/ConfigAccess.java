@@ -1,6 +1,6 @@
 package io.tidemark.broker.api.admin;
 
-import io.tidemark.broker.access.Rights;
+import io.tidemark.broker.security.access.Rights;
 import io.tidemark.config.KafkaKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.SecurityKeys;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.group.GroupConfigs;
+import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.net.Call;
 import io.tidemark.config.Key;
 import io.tidemark.model.metadata.ClusterImage;

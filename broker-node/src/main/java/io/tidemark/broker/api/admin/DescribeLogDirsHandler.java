@@ -2,11 +2,11 @@ package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.Gather;
-import io.tidemark.broker.log.LogName;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.node.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Path;

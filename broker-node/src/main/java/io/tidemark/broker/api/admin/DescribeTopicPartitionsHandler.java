@@ -1,11 +1,11 @@
 package io.tidemark.broker.api.admin;
 
-import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.HashedRows;
 import io.tidemark.broker.api.Permissions;
 import io.tidemark.broker.net.Call;
+import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.api.groups;
 
 import io.tidemark.broker.api.CallContext;
-import io.tidemark.broker.group.Groups;
+import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.net.Call;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -1,8 +1,8 @@
 package io.tidemark.broker.api.groups;
 
-import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.Permissions;
 import io.tidemark.broker.net.Call;
+import io.tidemark.broker.security.access.Rights;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.api.groups;
 
-import io.tidemark.broker.access.Rights;
+import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.TopicState;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;

@@ -2,9 +2,9 @@ package io.tidemark.broker.api.groups;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
-import io.tidemark.broker.group.Groups;
+import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.net.Call;
-import io.tidemark.broker.transaction.Producer;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;

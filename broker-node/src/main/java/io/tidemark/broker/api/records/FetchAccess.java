@@ -1,7 +1,7 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.net.Call;
+import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.TopicState;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.requests.FetchRequest;

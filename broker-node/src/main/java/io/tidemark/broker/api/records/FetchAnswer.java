@@ -1,9 +1,9 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ClusterView;
-import io.tidemark.broker.log.FileSlice;
+import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.net.RegionRecords;
-import io.tidemark.broker.replica.FetchSession;
+import io.tidemark.broker.storage.log.FileSlice;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.tidemark.broker.api.records;
 
-import static io.tidemark.broker.traffic.Counted.CONSUMER_FETCHES_EXPIRED;
-import static io.tidemark.broker.traffic.Counted.FOLLOWER_FETCHES_EXPIRED;
+import static io.tidemark.broker.partition.traffic.Counted.CONSUMER_FETCHES_EXPIRED;
+import static io.tidemark.broker.partition.traffic.Counted.FOLLOWER_FETCHES_EXPIRED;
 
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.log.FileSlice;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.net.Allowance;
 import io.tidemark.broker.net.Call;
-import io.tidemark.broker.replica.FetchSession;
-import io.tidemark.broker.traffic.Counted;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.FileSlice;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;

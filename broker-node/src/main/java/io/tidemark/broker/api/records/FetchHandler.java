@@ -2,12 +2,12 @@ package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.core.replica.FetchSession;
+import io.tidemark.broker.core.replica.FetchSessions;
 import io.tidemark.broker.net.Call;
-import io.tidemark.broker.replica.FetchSession;
-import io.tidemark.broker.replica.FetchSessions;
-import io.tidemark.broker.traffic.Counted;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.replica.FetchSession;
+import io.tidemark.broker.core.replica.FetchSession;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -2,11 +2,11 @@ package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.Gather;
-import io.tidemark.broker.log.TimestampLookup;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.core.replica.OffsetQuery;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.replica.OffsetQuery;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.log.TimestampLookup;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.TopicState;

@@ -1,9 +1,9 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.loop.OnLoops;
-import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.net.Call;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.log.AbortedTransaction;
-import io.tidemark.broker.log.FileSlice;
-import io.tidemark.broker.loop.PartitionLoop;
+import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.core.replica.FetchSession;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.ReadSink;
-import io.tidemark.broker.replica.Fetch;
-import io.tidemark.broker.replica.FetchSession;
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;

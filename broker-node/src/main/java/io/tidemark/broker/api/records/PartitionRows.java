@@ -1,9 +1,9 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.Gather;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.TopicState;
 import java.util.function.Consumer;

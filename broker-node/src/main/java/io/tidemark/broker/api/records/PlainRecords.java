@@ -1,6 +1,6 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.log.BatchHeader;
+import io.tidemark.broker.storage.log.BatchHeader;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,15 +1,15 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.Gather;
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.TransactionalWrite;
-import io.tidemark.broker.traffic.Counted;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.security.access.Rights;
+import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;

@@ -1,10 +1,10 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.log.RecordCursor;
-import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.ClientBatch;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.RecordCursor;
+import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.CompressionLevels;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;

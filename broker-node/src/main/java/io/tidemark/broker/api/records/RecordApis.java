@@ -1,7 +1,7 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiDispatcher;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.metadata.ClusterImage;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;

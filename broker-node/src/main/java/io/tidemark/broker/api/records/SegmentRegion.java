@@ -1,8 +1,8 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.log.FileSlice;
 import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.net.RegionSource;
+import io.tidemark.broker.storage.log.FileSlice;
 import java.nio.channels.FileChannel;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.access.Rights;
-import io.tidemark.broker.loop.PartitionLoop;
-import io.tidemark.broker.loop.Partitions;
-import io.tidemark.broker.loop.Watcher;
+import io.tidemark.broker.core.replica.FetchSession;
+import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.replica.FetchSession;
-import io.tidemark.broker.replica.ReplicaEvent;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.loop.Watcher;
+import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;

@@ -1,17 +1,17 @@
 package io.tidemark.broker.api.transactions;
 
 import com.google.common.collect.Lists;
-import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.Gather;
-import io.tidemark.broker.coordinator.BrokerTags;
-import io.tidemark.broker.coordinator.TransactionContext;
-import io.tidemark.broker.coordinator.Transactions;
+import io.tidemark.broker.coordinator.transaction.BrokerTags;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.Transactions;
+import io.tidemark.broker.core.transaction.Answer;
+import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.core.transaction.Request;
+import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.broker.net.Call;
-import io.tidemark.broker.transaction.Answer;
-import io.tidemark.broker.transaction.Producer;
-import io.tidemark.broker.transaction.Request;
-import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;

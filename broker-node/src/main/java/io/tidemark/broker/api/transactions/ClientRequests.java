@@ -1,10 +1,10 @@
 package io.tidemark.broker.api.transactions;
 
-import io.tidemark.broker.coordinator.Transactions;
+import io.tidemark.broker.coordinator.transaction.Transactions;
+import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.core.transaction.Request;
+import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.broker.net.Call;
-import io.tidemark.broker.transaction.Producer;
-import io.tidemark.broker.transaction.Request;
-import io.tidemark.broker.transaction.TransactionPartition;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;

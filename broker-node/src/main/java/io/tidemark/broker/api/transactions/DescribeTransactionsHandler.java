@@ -1,14 +1,14 @@
 package io.tidemark.broker.api.transactions;
 
-import io.tidemark.broker.access.Rights;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.Gather;
-import io.tidemark.broker.coordinator.Transactions;
-import io.tidemark.broker.loop.Partitions;
+import io.tidemark.broker.coordinator.transaction.Transactions;
+import io.tidemark.broker.core.transaction.MissingMarker;
+import io.tidemark.broker.core.transaction.Transaction;
+import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.broker.net.Call;
-import io.tidemark.broker.transaction.MissingMarker;
-import io.tidemark.broker.transaction.Transaction;
-import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.security.access.Rights;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.tidemark.broker.api.transactions;
 
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.coordinator.ProducerIdSource;
-import io.tidemark.broker.coordinator.Transactions;
+import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
+import io.tidemark.broker.coordinator.transaction.Transactions;
+import io.tidemark.broker.core.transaction.Answer;
+import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.core.transaction.Request;
 import io.tidemark.broker.net.Call;
-import io.tidemark.broker.transaction.Answer;
-import io.tidemark.broker.transaction.Producer;
-import io.tidemark.broker.transaction.Request;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;

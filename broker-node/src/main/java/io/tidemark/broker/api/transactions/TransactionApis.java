@@ -1,8 +1,8 @@
 package io.tidemark.broker.api.transactions;
 
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.coordinator.TransactionContext;
-import io.tidemark.broker.coordinator.Transactions;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.Transactions;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.EnumMap;

@@ -2,10 +2,10 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.compaction.Cleaner;
-import io.tidemark.broker.log.DiskRoom;
-import io.tidemark.broker.log.SegmentLog;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.compaction.Cleaner;
+import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.TopicState;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.api.TestBroker;
-import io.tidemark.broker.replica.LeaderProbe;
+import io.tidemark.broker.core.replica.LeaderProbe;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;

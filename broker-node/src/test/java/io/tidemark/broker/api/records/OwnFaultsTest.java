@@ -3,9 +3,9 @@ package io.tidemark.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.FakeCall;
-import io.tidemark.broker.log.LogSettings;
-import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.partition.ClientBatch;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.CompressionLevels;
 import io.tidemark.node.ProcessStart;
 import java.io.IOException;

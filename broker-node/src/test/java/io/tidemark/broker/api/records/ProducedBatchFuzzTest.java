@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.tidemark.broker.api.FakeCall;
-import io.tidemark.broker.log.BatchHeader;
-import io.tidemark.broker.log.LogSettings;
-import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.partition.ClientBatch;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.CompressionLevels;
 import io.tidemark.model.fuzz.Proportion;
 import java.nio.ByteBuffer;

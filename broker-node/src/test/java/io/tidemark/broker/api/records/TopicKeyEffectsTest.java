@@ -2,8 +2,8 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.log.SegmentLog;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.TopicState;
 import org.apache.kafka.common.compress.Compression;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.api.FakeCall;
-import io.tidemark.broker.log.LogSettings;
-import io.tidemark.broker.log.TopicSettings;
 import io.tidemark.broker.partition.ClientBatch;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.CompressionLevels;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.TopicPartition;

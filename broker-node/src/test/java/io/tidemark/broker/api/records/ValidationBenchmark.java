@@ -1,8 +1,8 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.FakeCall;
-import io.tidemark.broker.log.LogSettings;
-import io.tidemark.broker.log.TopicSettings;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.TopicSettings;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;

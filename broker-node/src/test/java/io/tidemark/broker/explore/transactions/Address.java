@@ -1,6 +1,6 @@
 package io.tidemark.broker.explore.transactions;
 
-import io.tidemark.broker.transaction.TransactionPartition;
+import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 

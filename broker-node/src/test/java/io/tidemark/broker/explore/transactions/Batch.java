@@ -1,6 +1,6 @@
 package io.tidemark.broker.explore.transactions;
 
-import io.tidemark.broker.transaction.Producer;
+import io.tidemark.broker.core.transaction.Producer;
 
 /**
  * The batch that a transaction writes to each of its partitions. It also names the transaction for the checks.

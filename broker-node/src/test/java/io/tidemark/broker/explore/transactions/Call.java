@@ -1,8 +1,8 @@
 package io.tidemark.broker.explore.transactions;
 
-import io.tidemark.broker.transaction.CoordinatorEffect.SendMarker;
-import io.tidemark.broker.transaction.ParticipantEffect.Ask;
-import io.tidemark.broker.transaction.Request;
+import io.tidemark.broker.core.transaction.CoordinatorEffect.SendMarker;
+import io.tidemark.broker.core.transaction.ParticipantEffect.Ask;
+import io.tidemark.broker.core.transaction.Request;
 
 /** A request between nodes. Events name a call by its number, which is also its token in the state machines. */
 sealed interface Call {

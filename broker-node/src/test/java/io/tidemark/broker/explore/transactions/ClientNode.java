@@ -1,10 +1,10 @@
 package io.tidemark.broker.explore.transactions;
 
+import io.tidemark.broker.core.transaction.Answer;
+import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.core.transaction.Request;
+import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.broker.explore.Interned;
-import io.tidemark.broker.transaction.Answer;
-import io.tidemark.broker.transaction.Producer;
-import io.tidemark.broker.transaction.Request;
-import io.tidemark.broker.transaction.TransactionPartition;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

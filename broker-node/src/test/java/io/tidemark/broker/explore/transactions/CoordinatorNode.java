@@ -1,16 +1,16 @@
 package io.tidemark.broker.explore.transactions;
 
+import io.tidemark.broker.core.transaction.Coordinator;
+import io.tidemark.broker.core.transaction.CoordinatorEffect;
+import io.tidemark.broker.core.transaction.CoordinatorEffect.SendMarker;
+import io.tidemark.broker.core.transaction.CoordinatorEvent;
+import io.tidemark.broker.core.transaction.Leaders;
+import io.tidemark.broker.core.transaction.Request;
+import io.tidemark.broker.core.transaction.RestingIds;
+import io.tidemark.broker.core.transaction.StateRecord;
+import io.tidemark.broker.core.transaction.TransactionSettings;
+import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.broker.explore.Interned;
-import io.tidemark.broker.transaction.Coordinator;
-import io.tidemark.broker.transaction.CoordinatorEffect;
-import io.tidemark.broker.transaction.CoordinatorEffect.SendMarker;
-import io.tidemark.broker.transaction.CoordinatorEvent;
-import io.tidemark.broker.transaction.Leaders;
-import io.tidemark.broker.transaction.Request;
-import io.tidemark.broker.transaction.RestingIds;
-import io.tidemark.broker.transaction.StateRecord;
-import io.tidemark.broker.transaction.TransactionSettings;
-import io.tidemark.broker.transaction.TransactionState;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ErrorCode;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.explore.transactions;
 
-import io.tidemark.broker.transaction.Answer;
-import io.tidemark.broker.transaction.Leaders;
+import io.tidemark.broker.core.transaction.Answer;
+import io.tidemark.broker.core.transaction.Leaders;
 import io.tidemark.model.metadata.ErrorCode;
 
 /** An input of a {@link Node}. {@link Called} and {@link Replied} are also its outputs. */

@@ -1,6 +1,6 @@
 package io.tidemark.broker.explore.transactions;
 
-import io.tidemark.broker.transaction.Answer;
+import io.tidemark.broker.core.transaction.Answer;
 
 /**
  * A call on its way.

@@ -1,15 +1,15 @@
 package io.tidemark.broker.explore.transactions;
 
+import io.tidemark.broker.core.transaction.Marker;
+import io.tidemark.broker.core.transaction.MarkerVerdict;
+import io.tidemark.broker.core.transaction.Participant;
+import io.tidemark.broker.core.transaction.ParticipantEffect;
+import io.tidemark.broker.core.transaction.ParticipantEffect.Ask;
+import io.tidemark.broker.core.transaction.ParticipantEvent;
+import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.core.transaction.ProducerView;
+import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.explore.Interned;
-import io.tidemark.broker.transaction.Marker;
-import io.tidemark.broker.transaction.MarkerVerdict;
-import io.tidemark.broker.transaction.Participant;
-import io.tidemark.broker.transaction.ParticipantEffect;
-import io.tidemark.broker.transaction.ParticipantEffect.Ask;
-import io.tidemark.broker.transaction.ParticipantEvent;
-import io.tidemark.broker.transaction.Producer;
-import io.tidemark.broker.transaction.ProducerView;
-import io.tidemark.broker.transaction.TransactionSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.ArrayList;

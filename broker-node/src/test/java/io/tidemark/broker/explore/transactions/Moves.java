@@ -1,9 +1,9 @@
 package io.tidemark.broker.explore.transactions;
 
-import io.tidemark.broker.transaction.Leaders;
-import io.tidemark.broker.transaction.Producer;
-import io.tidemark.broker.transaction.TransactionSettings;
-import io.tidemark.broker.transaction.TransactionState;
+import io.tidemark.broker.core.transaction.Leaders;
+import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.core.transaction.TransactionSettings;
+import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.tidemark.broker.explore.transactions;
 
-import io.tidemark.broker.transaction.Leaders;
-import io.tidemark.broker.transaction.Producer;
-import io.tidemark.broker.transaction.StateRecord;
-import io.tidemark.broker.transaction.Transaction;
-import io.tidemark.broker.transaction.TransactionState;
+import io.tidemark.broker.core.transaction.Leaders;
+import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.core.transaction.StateRecord;
+import io.tidemark.broker.core.transaction.Transaction;
+import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

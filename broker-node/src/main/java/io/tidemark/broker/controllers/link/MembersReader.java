@@ -1,0 +1,210 @@
+package io.tidemark.broker.controllers.link;
+
+import com.google.common.base.Throwables;
+import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.codec.QueryCodec;
+import io.tidemark.model.codec.UnreadableException;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.model.metadata.QuorumQuery.Members;
+import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
+import io.tidemark.node.OtherClusterException;
+import io.tidemark.node.Threads;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
+
+/**
+ * Asks the active controller for the members of the quorum, and tries one controller after another until it is found.
+ * Uses its own connections: a query to a controller that is not the leader fails all other requests on the same
+ * connection.
+ */
+final class MembersReader implements AutoCloseable {
+    /** The query fails if no active controller answers within this time. */
+    private static final int GIVE_UP_MS = 5_000;
+
+    private static final int RETRY_MS = 50;
+    private static final byte[] QUESTION = QueryCodec.encode(new Members());
+    private static final byte[] LEVELS = QueryCodec.encode(new QuorumQuery.Levels());
+
+    private final String clusterId;
+    private final LeaderGuess leader;
+    private final QuorumCaller caller;
+    private final ScheduledThreadPoolExecutor thread;
+    /** Controllers whose last answer was that they belong to another cluster. */
+    private final Set<QuorumVoter> ofOtherClusters = ConcurrentHashMap.newKeySet();
+
+    MembersReader(LinkSettings settings) {
+        this.clusterId = settings.clusterId();
+        // Not the shared one: what this search finds out must not redirect the heartbeats.
+        this.leader = new LeaderGuess(settings.voters());
+        this.caller = new QuorumCaller(settings, "members-calls", settings.rpcTimeoutMs());
+        this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemon(settings.name() + "-members"));
+        this.thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /** Fails at once with {@link OtherClusterException} if most controllers belong to another cluster. */
+    CompletableFuture<MembersAnswer> read() {
+        CompletableFuture<MembersAnswer> result = new CompletableFuture<>();
+        ask(result, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GIVE_UP_MS));
+        return result;
+    }
+
+    /** See {@link io.tidemark.broker.controllers.QuorumMembership#voterLevels}. */
+    CompletableFuture<Map<Integer, Integer>> levels() {
+        return read().thenCompose(members -> {
+            Map<Integer, Integer> levels = new ConcurrentHashMap<>();
+            CompletableFuture<?>[] answers = leader.voters().stream()
+                    .map(voter -> caller.read(voter, LEVELS)
+                            .handle((reply, failure) -> levels.put(voter.id(), level(reply, failure))))
+                    .toArray(CompletableFuture[]::new);
+            return CompletableFuture.allOf(answers).thenApply(done -> levels);
+        });
+    }
+
+    /**
+     * Reads the entry at {@code index} from the controller that answered as the active one. It may have lost the
+     * leadership since, without knowing it; then other controllers may have more entries.
+     */
+    CompletableFuture<EntryAt> entry(long index) {
+        CompletableFuture<EntryAt> result = new CompletableFuture<>();
+        ask(index, result, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GIVE_UP_MS));
+        return result;
+    }
+
+    private void ask(long index, CompletableFuture<EntryAt> result, long deadlineNanos) {
+        byte[] question = QueryCodec.encode(new QuorumQuery.ReadHistory(index, 1));
+        read().thenCompose(members -> caller.read(active(members), question)).whenComplete((reply, failure) -> {
+            Throwable problem = failure != null ? failure : reply.getException();
+            if (problem != null) {
+                result.completeExceptionally(problem);
+                return;
+            }
+            try {
+                byte[] answer = reply.getMessage().getContent().toByteArray();
+                QuorumQuery.HistoryAnswer history = QueryCodec.decodeHistory(answer);
+                if (history.entries().isEmpty() && history.committed() >= index) {
+                    // A controller of an older version counts entries as committed that arrived after it read its
+                    // files.
+                    askAgain(index, result, deadlineNanos);
+                } else {
+                    result.complete(EntryAt.of(index, history));
+                }
+            } catch (QueryCodec.QueryFailedException e) {
+                // Too many brokers ask at the same time, as they do after an election, or the controller cannot read
+                // its files.
+                askAgain(index, result, deadlineNanos);
+            } catch (RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        });
+    }
+
+    private void askAgain(long index, CompletableFuture<EntryAt> result, long deadlineNanos) {
+        if (System.nanoTime() - deadlineNanos >= 0) {
+            result.complete(EntryAt.UNKNOWN);
+        } else {
+            later(() -> ask(index, result, deadlineNanos), result);
+        }
+    }
+
+    /** A follower must not be asked: its log may end before the entry. */
+    private QuorumVoter active(MembersAnswer members) {
+        return leader.voters().stream()
+                .filter(voter -> voter.id() == members.leaderId())
+                .findFirst()
+                .orElseGet(leader::current);
+    }
+
+    private static int level(RaftClientReply reply, Throwable failure) {
+        try {
+            return failure != null || reply.getException() != null
+                    ? 0
+                    : QueryCodec.decodeLevels(reply.getMessage().getContent().toByteArray())
+                            .latest();
+        } catch (QueryCodec.QueryFailedException e) {
+            // Only controllers of the oldest level do not know the query.
+            return MetadataLevel.OLDEST;
+        } catch (UnreadableException e) {
+            return 0;
+        }
+    }
+
+    private void ask(CompletableFuture<MembersAnswer> result, long deadlineNanos) {
+        QuorumVoter to = leader.current();
+        caller.readFromLeader(to, QUESTION).whenComplete((reply, failure) -> {
+            try {
+                MembersAnswer members = decode(reply, failure);
+                leader.confirm(to);
+                ofOtherClusters.clear();
+                leader.update(members.voters().stream()
+                        .map(voter -> QuorumVoter.parseList(voter.id() + "@" + voter.address())
+                                .get(0))
+                        .toList());
+                result.complete(members);
+            } catch (Exception e) {
+                leader.failed(to, e);
+                if (e instanceof GroupMismatchException) {
+                    ofOtherClusters.add(to);
+                } else {
+                    ofOtherClusters.remove(to);
+                }
+                again(result, deadlineNanos, e);
+            }
+        });
+    }
+
+    private static MembersAnswer decode(RaftClientReply reply, Throwable failure) throws Exception {
+        if (failure != null) {
+            throw failure instanceof Exception exception ? exception : new IllegalStateException(failure);
+        }
+        if (reply.getException() != null) {
+            throw reply.getException();
+        }
+        return QueryCodec.decodeMembers(reply.getMessage().getContent().toByteArray());
+    }
+
+    private void again(CompletableFuture<MembersAnswer> result, long deadlineNanos, Exception problem) {
+        try {
+            OtherClusterException.check(leader.voters(), ofOtherClusters, clusterId);
+        } catch (OtherClusterException e) {
+            result.completeExceptionally(e);
+            return;
+        }
+        if (System.nanoTime() - deadlineNanos >= 0) {
+            // Only the cause names the reason of a failed handshake, such as a certificate for another host.
+            String reason = Throwables.getCausalChain(problem).stream()
+                    .filter(SSLException.class::isInstance)
+                    .findFirst()
+                    .map(tls -> "the TLS handshake failed: " + tls.getMessage())
+                    .orElse(problem.getMessage());
+            TimeoutException late = new TimeoutException("no active controller answered: " + reason);
+            late.initCause(problem);
+            result.completeExceptionally(late);
+            return;
+        }
+        later(() -> ask(result, deadlineNanos), result);
+    }
+
+    private void later(Runnable question, CompletableFuture<?> result) {
+        try {
+            thread.schedule(question, RETRY_MS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            result.completeExceptionally(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        caller.close();
+    }
+}

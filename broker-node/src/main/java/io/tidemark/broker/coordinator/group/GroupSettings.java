@@ -1,0 +1,115 @@
+package io.tidemark.broker.coordinator.group;
+
+import io.tidemark.config.GroupKeys;
+import io.tidemark.config.Key;
+import io.tidemark.config.NodeRole;
+import io.tidemark.model.metadata.QuorumCommand;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.coordinator.group.GroupConfigManager;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+
+/** The settings for groups in the broker's properties, with Kafka's keys, defaults and limits. */
+public final class GroupSettings {
+    private static final String PROTOCOLS = "group.coordinator.rebalance.protocols";
+    private static final ConfigDef KEYS = new ConfigDef(GroupCoordinatorConfig.CONFIG_DEF);
+
+    static {
+        // The coordinator reads these keys, too, although share groups are not supported.
+        ShareGroupConfig.CONFIG_DEF.configKeys().values().forEach(key -> {
+            if (!KEYS.configKeys().containsKey(key.name)) {
+                KEYS.define(key);
+            }
+        });
+    }
+
+    private final Map<String, String> given;
+    private final GroupCoordinatorConfig coordinator;
+    private final ShareGroupConfig share;
+    private final boolean consumerProtocol;
+
+    /**
+     * Throws Kafka's ConfigException or IllegalArgumentException if Kafka would refuse a value; the message names the
+     * key.
+     */
+    public GroupSettings(Map<String, String> given) {
+        this.given = Map.copyOf(given);
+        AbstractConfig parsed = new AbstractConfig(KEYS, new HashMap<>(given), false);
+        this.coordinator = new GroupCoordinatorConfig(parsed);
+        this.share = new ShareGroupConfig(parsed);
+        List<String> protocols = parsed.getList(PROTOCOLS);
+        if (!protocols.contains("classic")) {
+            throw new IllegalArgumentException(PROTOCOLS + " must contain classic");
+        }
+        this.consumerProtocol = protocols.contains("consumer");
+    }
+
+    /** True if groups may use the consumer protocol. */
+    boolean consumerProtocol() {
+        return consumerProtocol;
+    }
+
+    /** The topic {@code __consumer_offsets}, as it is created. */
+    QuorumCommand.NewTopic offsetsTopic() {
+        return new QuorumCommand.NewTopic(
+                OffsetsPartitions.TOPIC,
+                coordinator.offsetsTopicPartitions(),
+                coordinator.offsetsTopicReplicationFactor(),
+                List.of(),
+                Map.of(
+                        TopicConfig.CLEANUP_POLICY_CONFIG,
+                        TopicConfig.CLEANUP_POLICY_COMPACT,
+                        TopicConfig.COMPRESSION_TYPE_CONFIG,
+                        "producer",
+                        TopicConfig.SEGMENT_BYTES_CONFIG,
+                        String.valueOf(coordinator.offsetsTopicSegmentBytes())));
+    }
+
+    GroupCoordinatorConfig coordinator() {
+        return coordinator;
+    }
+
+    ShareGroupConfig share() {
+        return share;
+    }
+
+    GroupConfigManager configManager() {
+        return new GroupConfigManager(coordinator, share);
+    }
+
+    /** The value of a key in the broker's properties; null if it is not set. */
+    String given(String key) {
+        return given.get(key);
+    }
+
+    /** The keys for all groups, as Kafka's coordinator defines them. */
+    public static List<Key> keys() {
+        return GroupKeys.names().stream().map(GroupSettings::key).toList();
+    }
+
+    private static Key key(String name) {
+        ConfigDef.ConfigKey definition = KEYS.configKeys().get(name);
+        return new Key(
+                name,
+                Key.Type.valueOf(definition.type.name()),
+                defaultOf(name),
+                null,
+                List.of(),
+                Set.of(NodeRole.BROKER),
+                Key.Change.NEVER,
+                null,
+                definition.documentation);
+    }
+
+    /** The default of a key such as {@code group.min.session.timeout.ms}, as text; null if there is no such key. */
+    public static String defaultOf(String key) {
+        ConfigDef.ConfigKey definition = KEYS.configKeys().get(key);
+        return definition == null ? null : ConfigDef.convertToString(definition.defaultValue, definition.type);
+    }
+}

@@ -1,0 +1,62 @@
+package io.tidemark.broker.core.replica;
+
+/** A request to read from a replica, answered with a {@link ReadVerdict}. */
+public sealed interface Fetch {
+    /** The reader's leader epoch, -1 if it does not state it. */
+    int leaderEpoch();
+
+    long offset();
+
+    /** Epoch of the record before {@link #offset}, -1 if the reader does not state it. */
+    int lastFetchedEpoch();
+
+    /**
+     * A fetch by a follower.
+     *
+     * @param logStart the follower's durable log start (R3.27)
+     * @param clock of the follower's session, on which this fetch is recorded already
+     * @param record false if a waiting fetch reads again: the follower's progress is not recorded a second time (R4.10)
+     */
+    record OfFollower(
+            int replicaId,
+            int leaderEpoch,
+            long offset,
+            int lastFetchedEpoch,
+            long logStart,
+            SessionClock clock,
+            boolean record)
+            implements Fetch {}
+
+    /**
+     * A fetch by a consumer.
+     *
+     * @param committed true if the consumer reads with read_committed
+     * @param rack of the consumer, if it may be sent to a nearer replica (R4.40); otherwise ""
+     * @param anyReplica true if the consumer may read from a follower (R4.3)
+     * @param forRepair true if another replica reads: it needs the empty batches, too (G3.4)
+     */
+    record OfConsumer(
+            int leaderEpoch,
+            long offset,
+            int lastFetchedEpoch,
+            boolean committed,
+            String rack,
+            boolean anyReplica,
+            boolean forRepair)
+            implements Fetch {
+        public OfConsumer(
+                int leaderEpoch,
+                long offset,
+                int lastFetchedEpoch,
+                boolean committed,
+                String rack,
+                boolean anyReplica) {
+            this(leaderEpoch, offset, lastFetchedEpoch, committed, rack, anyReplica, false);
+        }
+
+        /** Creates a fetch by a consumer that reads from leaders only. */
+        public OfConsumer(int leaderEpoch, long offset, int lastFetchedEpoch, boolean committed) {
+            this(leaderEpoch, offset, lastFetchedEpoch, committed, "", false);
+        }
+    }
+}

@@ -1,0 +1,328 @@
+package io.tidemark.broker.core.replica;
+
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Remembers the partitions that one reader fetches (KIP-227, R4.30, R4.31): the position in each, what the reader was
+ * last sent, and which partitions have changed since. An idle partition costs nothing to fetch.
+ */
+public final class FetchSession {
+    /**
+     * The name by which a reader fetches a partition. A topic that is named by its name may be deleted and created
+     * again during the session; the name then stands for another partition (R4.33).
+     *
+     * @param topicId zero if the reader names the topic by name
+     * @param topic empty if the reader names the topic by id
+     */
+    public record Name(TopicId topicId, String topic, int partition) implements Comparable<Name> {
+        /** Keeps hash tables fast when a client chooses names that collide (X22). */
+        @Override
+        public int compareTo(Name other) {
+            int byId = topicId.compareTo(other.topicId);
+            int byTopic = byId != 0 ? byId : topic.compareTo(other.topic);
+            return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
+        }
+
+        /** Written by hand for the reason given at {@link TopicId}. */
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Name name
+                    && partition == name.partition
+                    && topicId.equals(name.topicId)
+                    && topic.equals(name.topic);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * (31 * topicId.hashCode() + topic.hashCode()) + partition;
+        }
+    }
+
+    /** One partition of the session: the reader's position, and what the reader was last sent. */
+    public static final class Partition {
+        public final Name name;
+
+        private PartitionId id;
+        private Want want;
+        private long sentHighWatermark = -1;
+        private long sentStableOffset = -1;
+        private long sentLogStart = -1;
+        private boolean watched;
+        /** True if the reader has sent its position and no read has passed that on to the partition yet. */
+        private boolean told = true;
+        /**
+         * Number of requests after which the partition is sent again unless one of them names it; 0 if nothing is to be
+         * sent again.
+         */
+        private int patience;
+
+        Partition(Name name, Want want) {
+            this.name = name;
+            this.want = want;
+        }
+
+        /** The partition that the name stood for at the last look-up; null before the first. */
+        public PartitionId id() {
+            return id;
+        }
+
+        public Want want() {
+            return want;
+        }
+
+        /**
+         * R4.31: true if an answer without records or error must still have a row, because the high watermark, the
+         * last stable offset or the log start has changed.
+         */
+        public boolean news(long highWatermark, long stableOffset, long logStart) {
+            return highWatermark != sentHighWatermark || stableOffset != sentStableOffset || logStart != sentLogStart;
+        }
+
+        public void sent(long highWatermark, long stableOffset, long logStart) {
+            sentHighWatermark = highWatermark;
+            sentStableOffset = stableOffset;
+            sentLogStart = logStart;
+        }
+
+        /** Makes the next successful answer count as a change (R4.31). */
+        public void sentError() {
+            sentHighWatermark = -1;
+        }
+
+        /**
+         * True if the reader must register for changes before it reads: the first time, and again after
+         * {@link #notWatched}. The call itself marks the reader as registered.
+         */
+        public boolean takeWatch() {
+            boolean due = !watched;
+            watched = true;
+            return due;
+        }
+
+        /**
+         * R4.10: true if the next read must report the reader's position to the partition. The fetch that named the
+         * position may be abandoned before it reaches this partition, and the session does not name a position again
+         * that has not moved.
+         */
+        public boolean takeTold() {
+            boolean due = told;
+            told = false;
+            return due;
+        }
+
+        /** The registration for changes failed: the partition was missing or did not accept it. */
+        public void notWatched() {
+            watched = false;
+        }
+    }
+
+    /** A reader's position in one partition. */
+    public record Want(long offset, int maxBytes, int leaderEpoch, int lastFetchedEpoch, long logStart) {}
+
+    /** A row of a request: a partition to add, or a new position in a known one. */
+    public record Row(Name name, Want want) {}
+
+    /** An estimate of the heap that one partition takes, with its entries in the tables below. */
+    static final int ROW_BYTES = 300;
+
+    private final int id;
+    private final boolean follower;
+    private final Map<Name, Partition> partitions = new HashMap<>();
+    /** Partitions found so far, by the id that change notifications carry. */
+    private final Map<PartitionId, Partition> found = new HashMap<>();
+    /** Partitions to read, longest waiting first: one that returned records goes behind the others (R4.24). */
+    private final Set<Partition> dirty = new LinkedHashSet<>();
+    /** Partitions whose last answer the reader has not acknowledged by naming them again. */
+    private final Set<Partition> unread = new LinkedHashSet<>();
+
+    private final SessionClock clock = new SessionClock();
+    /** The epoch the next request must carry; 1 after opening, wraps to 1. */
+    private int nextEpoch = 1;
+
+    private long lastUsedMs;
+    /** The largest size so far. Hash tables do not shrink when partitions are forgotten. */
+    private int mostRows;
+
+    private long nameBytes;
+
+    public FetchSession(int id, boolean follower, long nowMs) {
+        this.id = id;
+        this.follower = follower;
+        this.lastUsedMs = nowMs;
+    }
+
+    /** 0 for a fetch without a session. */
+    public int id() {
+        return id;
+    }
+
+    public boolean isFollower() {
+        return follower;
+    }
+
+    public SessionClock clock() {
+        return clock;
+    }
+
+    public int nextEpoch() {
+        return nextEpoch;
+    }
+
+    public long lastUsedMs() {
+        return lastUsedMs;
+    }
+
+    /** A request with epoch {@link #nextEpoch} was accepted. */
+    public void advance(long nowMs) {
+        nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
+        lastUsedMs = nowMs;
+    }
+
+    /**
+     * Applies one request: adds or moves partitions, then removes the forgotten ones. Unacknowledged answers about
+     * partitions that the request does not name are due again.
+     *
+     * @param dropped receives the removed partitions
+     * @return the partitions that are new in this session
+     */
+    public List<Partition> update(List<Row> rows, List<Name> forgotten, List<Partition> dropped) {
+        List<Partition> added = new ArrayList<>();
+        for (Row row : rows) {
+            Partition known = partitions.get(row.name());
+            if (known == null) {
+                known = new Partition(row.name(), row.want());
+                partitions.put(row.name(), known);
+                added.add(known);
+                mostRows = Math.max(mostRows, partitions.size());
+                nameBytes += bytesOf(row.name());
+            } else {
+                known.want = row.want();
+                known.told = true;
+                if (follower) {
+                    // R4.31: a follower ignores an answer to its former position, and so the high watermark in it.
+                    known.sentHighWatermark = -1;
+                }
+                unread.remove(known);
+            }
+            dirty.add(known);
+        }
+        for (Name gone : forgotten) {
+            Partition partition = partitions.remove(gone);
+            if (partition != null) {
+                found.remove(partition.id, partition);
+                dirty.remove(partition);
+                unread.remove(partition);
+                dropped.add(partition);
+                nameBytes -= bytesOf(gone);
+            }
+        }
+        sendAgain();
+        return added;
+    }
+
+    /** Returns an estimate of the heap that this session takes. */
+    long bytes() {
+        return (long) mostRows * ROW_BYTES + nameBytes;
+    }
+
+    /** Returns the most that {@link #update} with these rows adds to {@link #bytes}. */
+    long growth(List<Row> rows) {
+        long size = partitions.size();
+        long names = 0;
+        for (int i = 0; i < rows.size(); i++) {
+            Name name = rows.get(i).name();
+            if (!partitions.containsKey(name)) {
+                size++;
+                names += bytesOf(name);
+            }
+        }
+        return Math.max(0, size - mostRows) * ROW_BYTES + names;
+    }
+
+    private static long bytesOf(Name name) {
+        return (long) Character.BYTES * name.topic().length();
+    }
+
+    /**
+     * R4.31: the reader was sent records, a divergence, an error or a nearer replica. A reader that has received this
+     * names the partition in its next request with another position, or forgets it. Otherwise its position is unchanged
+     * and it needs the same answer again. A follower may already have sent its next request, so for a follower the one
+     * after that counts.
+     */
+    public void unread(Partition partition) {
+        partition.patience = follower ? 2 : 1;
+        unread.add(partition);
+    }
+
+    private void sendAgain() {
+        for (Iterator<Partition> all = unread.iterator(); all.hasNext(); ) {
+            Partition partition = all.next();
+            partition.patience--;
+            if (partition.patience == 0) {
+                all.remove();
+                dirty.add(partition);
+            }
+        }
+    }
+
+    /**
+     * Sets the partition that the name stands for now. If it was another one before, the reader is not registered with
+     * the new one and has been sent nothing of it.
+     */
+    public void found(Partition partition, PartitionId now) {
+        if (now.equals(partition.id)) {
+            return;
+        }
+        found.remove(partition.id, partition);
+        found.put(now, partition);
+        partition.id = now;
+        partition.watched = false;
+        partition.told = true;
+        partition.sentHighWatermark = -1;
+    }
+
+    /** The partition may have something new to read. */
+    public void changed(PartitionId partition) {
+        Partition known = found.get(partition);
+        if (known != null) {
+            dirty.add(known);
+        }
+    }
+
+    /** Returns the partitions to read, in order, and marks them as read until they change. */
+    public List<Partition> takeDirty() {
+        List<Partition> result = new ArrayList<>(dirty);
+        dirty.clear();
+        return result;
+    }
+
+    /**
+     * Reads the partition again with the next fetch: it had more than was taken, or the reader was not sent its answer.
+     */
+    public void keepDirty(Partition partition) {
+        if (partitions.get(partition.name) == partition) {
+            dirty.add(partition);
+        }
+    }
+
+    public Partition partition(Name name) {
+        return partitions.get(name);
+    }
+
+    public Collection<Partition> partitions() {
+        return partitions.values();
+    }
+
+    public int size() {
+        return partitions.size();
+    }
+}

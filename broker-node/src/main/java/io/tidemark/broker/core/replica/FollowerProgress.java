@@ -1,0 +1,224 @@
+package io.tidemark.broker.core.replica;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Tracks what a leader knows of one follower. Only accepted fetches to this leader change it (R1.1, R4.12, R4.15).
+ *
+ * <p>A follower that abandons a connection opens another, and the leader may read later what the follower sent on the
+ * first: a fetch of the old session, or one that opens a session which the follower never continues. The offset in such
+ * a fetch is old, and the session in use does not correct it, because an incremental fetch names only partitions whose
+ * position has moved. Nor does the order in which the leader sees sessions open tell which one is in use. Therefore the
+ * leader also keeps the last position from each other session of the same incarnation, and the session that fetched
+ * last counts, whether that fetch named this partition or not (R4.10).
+ */
+final class FollowerProgress {
+    static final long UNKNOWN = -1;
+    /** A moment before all others, far enough from the ends of the range to allow arithmetic. */
+    static final long NEVER = Long.MIN_VALUE / 4;
+
+    final int id;
+    /**
+     * Offset of the last accepted fetch, which is the follower's log end offset; -1 if unknown. May go down (R4.14).
+     */
+    private long end = UNKNOWN;
+    /** Log start that the follower last reported; -1 if unknown. */
+    private long logStart = UNKNOWN;
+    /** Leader's log end offset at the previous fetch; -1 if unknown. */
+    private long leaderEndAtLastFetch = UNKNOWN;
+    /** Receipt time of the last fetch that named this partition, monotonic milliseconds. */
+    private long lastFetchMs = NEVER;
+    /** Last moment at which the follower had caught up with the leader's log end offset, monotonic milliseconds. */
+    private long lastCaughtUpMs = NEVER;
+    /** Broker epoch of the last accepted fetch; -1 if the sender has none, or has not fetched yet. */
+    private long brokerEpoch = -1;
+    /** True if a fetch was accepted since the last reset: only then is {@link #brokerEpoch} known (R2.12d). */
+    private boolean seen;
+
+    private SessionClock session;
+
+    /** Positions from other sessions of the same incarnation; mostly empty. */
+    private final List<Said> elsewhere = new ArrayList<>(0);
+
+    /** Maximum number of other sessions to keep. */
+    private static final int MOST_ELSEWHERE = 3;
+
+    private static final Comparator<Said> LEAST_LIKELY_IN_USE = Comparator.comparing(
+                    (Said said) -> said.session.continued())
+            .thenComparingLong(said -> said.session.lastFetchMs());
+
+    /** The last position of this partition in one session. */
+    private record Said(SessionClock session, long end, long logStart, long leaderEnd, long fetchMs) {}
+
+    FollowerProgress(int id) {
+        this.id = id;
+    }
+
+    long end() {
+        settle();
+        return end;
+    }
+
+    long logStart() {
+        settle();
+        return logStart;
+    }
+
+    boolean seen() {
+        return seen;
+    }
+
+    /** The session of the last recorded fetch; null if there was none, or the session has ended. */
+    SessionClock session() {
+        settle();
+        return session;
+    }
+
+    /** False if the follower has not fetched from this leader, or the connection of its last fetch is closed. */
+    boolean connected() {
+        settle();
+        return seen && (session == null || session.connected());
+    }
+
+    long lastFetchMs() {
+        return lastFetchMs;
+    }
+
+    /** Broker epoch of the last accepted fetch; -1 if there was none, or the sender has none. */
+    long brokerEpoch() {
+        return brokerEpoch;
+    }
+
+    /**
+     * R4.12: records an accepted fetch at {@code offset}, received at {@code nowMs} when the leader's log ended at
+     * {@code leaderEnd}.
+     */
+    void fetched(long offset, long followerStart, long leaderEnd, long nowMs, SessionClock clock) {
+        settle();
+        if (session != clock) {
+            turnTo(clock);
+        }
+        for (int i = 0; i < elsewhere.size(); i++) {
+            // B14: in an idle partition, only the session in use shows that the follower is still caught up.
+            if (elsewhere.get(i).end == leaderEnd) {
+                lastCaughtUpMs =
+                        Math.max(lastCaughtUpMs, elsewhere.get(i).session.lastFetchMs());
+            }
+        }
+        if (offset >= leaderEnd) {
+            lastCaughtUpMs = Math.max(lastCaughtUpMs, nowMs);
+        } else if (leaderEndAtLastFetch >= 0 && offset >= leaderEndAtLastFetch) {
+            lastCaughtUpMs = Math.max(lastCaughtUpMs, lastFetchMs);
+        }
+        end = offset;
+        logStart = followerStart;
+        leaderEndAtLastFetch = Math.max(leaderEnd, leaderEndAtLastFetch);
+        lastFetchMs = nowMs;
+        brokerEpoch = clock.brokerEpoch();
+        session = clock;
+        seen = true;
+    }
+
+    /** Keeps the position from the present session if the new one is of the same incarnation; otherwise drops all. */
+    private void turnTo(SessionClock clock) {
+        if (clock.brokerEpoch() != brokerEpoch) {
+            elsewhere.clear();
+        } else if (session != null) {
+            elsewhere.removeIf(said -> said.session == clock);
+            if (elsewhere.size() == MOST_ELSEWHERE) {
+                elsewhere.remove(Collections.min(elsewhere, LEAST_LIKELY_IN_USE));
+            }
+            elsewhere.add(new Said(session, end, logStart, leaderEndAtLastFetch, lastFetchMs));
+        }
+    }
+
+    /** Makes the session that fetched last the one that counts. */
+    private void settle() {
+        if (elsewhere.isEmpty() || session == null) {
+            return;
+        }
+        Said last = Collections.max(elsewhere, Comparator.comparingLong(said -> said.session.lastFetchMs()));
+        if (last.session.lastFetchMs() > session.lastFetchMs()) {
+            elsewhere.remove(last);
+            elsewhere.add(new Said(session, end, logStart, leaderEndAtLastFetch, lastFetchMs));
+            end = last.end;
+            logStart = last.logStart;
+            leaderEndAtLastFetch = last.leaderEnd;
+            lastFetchMs = last.fetchMs;
+            session = last.session;
+        }
+    }
+
+    /**
+     * B14: called before the leader's log end offset moves on from {@code leaderEnd}. A follower at that offset was
+     * caught up when its session last fetched.
+     */
+    void leaderEndMoves(long leaderEnd) {
+        settle();
+        if (end == leaderEnd && session != null) {
+            lastCaughtUpMs = Math.max(lastCaughtUpMs, session.lastFetchMs());
+        }
+    }
+
+    /** True if the follower's session has fetched within the limit, whether or not it named this partition. */
+    boolean heardWithin(long lagTimeMaxMs, long nowMs) {
+        settle();
+        return session != null && nowMs - session.lastFetchMs() <= lagTimeMaxMs;
+    }
+
+    /** The session no longer includes this partition, so its fetches say nothing about it any more. */
+    void left(SessionClock clock) {
+        elsewhere.removeIf(said -> said.session == clock);
+        if (session == clock) {
+            session = null;
+        }
+    }
+
+    /**
+     * The follower joined the ISR: like the members at the start of a leader epoch (R4.15) it may lag for one lag limit
+     * from now on.
+     */
+    void joined(long nowMs) {
+        lastCaughtUpMs = Math.max(lastCaughtUpMs, nowMs);
+    }
+
+    /** R4.13: true if the follower is at the leader's log end offset, or was within the lag limit. */
+    boolean caughtUp(long leaderEnd, long nowMs, long lagTimeMaxMs) {
+        settle();
+        return end == leaderEnd || nowMs - lastCaughtUpMs <= lagTimeMaxMs;
+    }
+
+    /** When the follower stops being caught up unless it fetches; meaningful only while it is behind. */
+    long lagDeadlineMs(long lagTimeMaxMs) {
+        return lastCaughtUpMs + lagTimeMaxMs;
+    }
+
+    long lastCaughtUpMs() {
+        return lastCaughtUpMs;
+    }
+
+    /** R4.15: forgets everything, because this broker did not lead in the previous leader epoch (B20). */
+    void reset(boolean inIsr, long nowMs) {
+        end = UNKNOWN;
+        logStart = UNKNOWN;
+        leaderEndAtLastFetch = UNKNOWN;
+        lastFetchMs = NEVER;
+        lastCaughtUpMs = inIsr ? nowMs : NEVER;
+        brokerEpoch = -1;
+        seen = false;
+        session = null;
+        elsewhere.clear();
+    }
+
+    /** R4.15: re-elected in the very next leader epoch: offsets stay valid, times start again. */
+    void reelected(boolean inIsr, long leaderEnd, long nowMs) {
+        leaderEndAtLastFetch = leaderEnd;
+        lastFetchMs = inIsr ? nowMs : NEVER;
+        lastCaughtUpMs = inIsr ? nowMs : NEVER;
+        session = null;
+        elsewhere.clear();
+    }
+}

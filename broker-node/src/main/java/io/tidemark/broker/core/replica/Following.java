@@ -1,0 +1,388 @@
+package io.tidemark.broker.core.replica;
+
+import io.tidemark.broker.core.replica.ReplicaEvent.FetchedBatch.Shape;
+import io.tidemark.model.Check;
+import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.PartitionState;
+import java.util.List;
+
+/**
+ * Follows the leader for one leader epoch: decides where to fetch from, what to append and when to truncate.
+ *
+ * <pre>
+ *   (start)     --compacted log is incomplete--------&gt; Truncating (G1.37)
+ *   Fetching    --answer with records----------------&gt; Fetching at the new end (R6.11, R6.15)
+ *   Fetching    --answer diverges--------------------&gt; Truncating (R6.30, B27)
+ *   Fetching    --the same, this log should lead-----&gt; Fetching with a claim, once (B26)
+ *   Fetching    --OFFSET_OUT_OF_RANGE----------------&gt; Asking (R6.35)
+ *   Fetching    --any other error--------------------&gt; Delayed for a pause (R6.12)
+ *   Truncating  --truncated and synced---------------&gt; Fetching at the new end, next round (R6.32)
+ *   Asking      --leader's log ends below our end----&gt; Truncating to it
+ *   Asking      --leader's log starts above our end--&gt; Truncating fully, to that start
+ *   Asking      --neither----------------------------&gt; Fetching
+ *   Delayed     --time-------------------------------&gt; Fetching
+ * </pre>
+ *
+ * The epoch history always explains the log (B10), so every fetch carries the last epoch, and there is no separate
+ * truncation phase at the start (R6.2).
+ */
+final class Following {
+    private enum Phase {
+        FETCHING,
+        TRUNCATING,
+        ASKING
+    }
+
+    private final ReplicaSettings settings;
+    private final LogView log;
+    private final Watchers watchers;
+    private PartitionState state;
+    private Phase phase = Phase.FETCHING;
+
+    private boolean confirmed;
+
+    /** No fetch before this moment; monotonic milliseconds. */
+    private long delayedUntilMs = FollowerProgress.NEVER;
+    /** Error of the last answer, so that a lasting failure is logged once. */
+    private ErrorCode lastError = ErrorCode.NONE;
+    /** The leader's high watermark in its last answer, -1 before the first, and the time of that answer. */
+    private long toldMark = -1;
+
+    private long toldMs = FollowerProgress.NEVER;
+    /**
+     * High watermark and log start of the answer that is being appended, adopted once its records are written (R3.20,
+     * R3.25).
+     */
+    private long leaderMark = -1;
+
+    private long leaderStart = -1;
+    /**
+     * Fetch offset to use instead of the log end offset, -1 if none. Set after the log was restarted at the base of a
+     * batch that begins below the leader's log start: the leader answers only from its log start on, and nothing lies
+     * between the two offsets (S29).
+     */
+    private long askFrom = -1;
+
+    /** True once this replica has claimed to lead; it does so once in a leader epoch. */
+    private boolean claimed;
+    /** The claim that fetches make instead of naming the log end offset, with the leader's last epoch; null if none. */
+    private Claim claim;
+
+    private int claimEpoch;
+
+    Following(ReplicaSettings settings, LogView log, Watchers watchers, PartitionState state) {
+        this.settings = settings;
+        this.log = log;
+        this.watchers = watchers;
+        this.state = state;
+    }
+
+    static Following start(
+            ReplicaSettings settings, LogView log, Watchers watchers, PartitionState state, Effects effects) {
+        effects.say(
+                "follows broker %d with leader epoch %d from offset %d, partition epoch %d, high watermark %d",
+                state.leader(), state.leaderEpoch(), log.end(), state.partitionEpoch(), log.highWatermark());
+        effects.add(new Effect.StartFetching(state.leader(), state.leaderEpoch()));
+        Following following = new Following(settings, log, watchers, state);
+        if (log.incomplete()) {
+            // G1.37: this leader may not have the records for which the last one removed others. The cut comes before
+            // the
+            // first fetch, which could bring this replica into the ISR.
+            String reason = "the copy of compacted records was interrupted before offset " + log.completeFrom();
+            following.phase = Phase.TRUNCATING;
+            effects.sayAlways("fetching again from the last offset at which the log was complete: %s", reason);
+            effects.add(new Effect.Truncate(log.end(), reason));
+        }
+        return following;
+    }
+
+    /** Newer metadata of the same leader epoch: fetching continues unchanged (R2.43). */
+    void metadata(PartitionState newer) {
+        state = newer;
+    }
+
+    /** True once the leader has answered a fetch without finding that the logs diverge. */
+    boolean confirmed() {
+        return confirmed;
+    }
+
+    /** Position of the next fetch; null while none may be sent. */
+    FetchPosition position(long nowMs) {
+        if (phase != Phase.FETCHING || nowMs < delayedUntilMs || log.stagedEnd() != log.end()) {
+            return null;
+        }
+        int epoch = claim == null ? log.epochs().latestEpoch() : claimEpoch;
+        return new FetchPosition(state.leader(), state.leaderEpoch(), askedOffset(), epoch, log.storedStart());
+    }
+
+    private long askedOffset() {
+        return claim == null ? Math.max(log.end(), askFrom) : claim.offset;
+    }
+
+    /** When a delayed fetch is due again; {@link Long#MAX_VALUE} if none is delayed. */
+    long nextDeadlineMs(long nowMs) {
+        return phase == Phase.FETCHING && delayedUntilMs > nowMs ? delayedUntilMs : Long.MAX_VALUE;
+    }
+
+    void fetchAnswered(ReplicaEvent.FetchAnswered answer, long nowMs, Effects effects) {
+        // R6.10: accept only the answer to the current fetch, and only once.
+        if (phase != Phase.FETCHING
+                || answer.leaderEpoch() != state.leaderEpoch()
+                || answer.offset() != askedOffset()
+                || log.stagedEnd() != log.end()) {
+            return;
+        }
+        switch (answer.error()) {
+            case NONE -> {
+                toldMark = answer.highWatermark();
+                toldMs = nowMs;
+                if (answer.diverging().isUndefined()) {
+                    confirmed = true;
+                    append(answer, nowMs, effects);
+                } else {
+                    diverged(answer.diverging(), answer.logStart(), effects);
+                }
+            }
+            case OFFSET_OUT_OF_RANGE -> {
+                phase = Phase.ASKING;
+                askFrom = -1;
+                claim = null;
+                effects.add(new Effect.AskLeaderOffsets(state.leaderEpoch()));
+            }
+            case UNKNOWN_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION ->
+                // The leader's metadata does not have this epoch or topic yet; it will within moments (O6).
+                delayedUntilMs = nowMs + settings.fetchRetryMs();
+            case FENCED_LEADER_EPOCH ->
+                // Newer metadata is about to arrive and will replace this state (R6.12).
+                delayedUntilMs = nowMs + settings.fetchBackoffMs();
+            default -> {
+                delayedUntilMs = nowMs + settings.fetchBackoffMs();
+                if (answer.error() != lastError) {
+                    effects.say(
+                            "fetch from broker %d failed with %s, retrying every %d ms",
+                            state.leader(), answer.error(), settings.fetchBackoffMs());
+                }
+            }
+        }
+        lastError = answer.error();
+    }
+
+    /** R6.15: appends the batches in order, up to the first one of a leader epoch above this replica's. */
+    private void append(ReplicaEvent.FetchAnswered answer, long nowMs, Effects effects) {
+        List<ReplicaEvent.FetchedBatch> batches = answer.batches();
+        if (!batches.isEmpty() && batches.get(0).lastOffset() < log.stagedEnd()) {
+            // The first batch lies wholly below the log end offset, so this is not an answer to the current fetch.
+            // Fetch again.
+            delayedUntilMs = nowMs + settings.fetchRetryMs();
+            return;
+        }
+        int i = 0;
+        while (i < batches.size() && batches.get(i).epoch() <= state.leaderEpoch()) {
+            ReplicaEvent.FetchedBatch first = batches.get(i);
+            if (log.stagedEnd() == log.logStart()
+                    && first.baseOffset() != log.stagedEnd()
+                    && first.baseOffset() <= askedOffset()
+                    && first.lastOffset() >= log.stagedEnd()) {
+                // The log starts inside the leader's batch (S29): restart it at the base of that batch. The log start
+                // of the answer is adopted afterwards.
+                phase = Phase.TRUNCATING;
+                askFrom = askedOffset();
+                effects.add(new Effect.TruncateFully(
+                        first.baseOffset(), "the leader's first batch starts at " + first.baseOffset()));
+                return;
+            }
+            boolean inside = first.baseOffset() < log.stagedEnd();
+            Check.that(!inside || i == 0, "fetched batches do not overlap", first.baseOffset(), log.stagedEnd());
+            if (inside && first.shape() == Shape.ORIGINAL) {
+                // The log ends inside a batch of the leader (S36): truncate to its base, and fetch the batch whole.
+                truncate(first.baseOffset(), "our end lies inside the leader's batch", effects);
+                return;
+            }
+            if (i == 0) {
+                noteCompacted(answer, effects);
+            }
+            int epoch = first.epoch();
+            Check.that(
+                    epoch >= log.epochs().latestEpoch(),
+                    "epochs of a log do not decrease (B22)",
+                    epoch,
+                    log.epochs().latestEpoch());
+            if (epoch > log.epochs().latestEpoch()) {
+                log.epochs(log.epochs().assign(epoch, Math.max(first.baseOffset(), log.stagedEnd())));
+                effects.add(new Effect.PersistEpochs(log.epochs()));
+            }
+            int to = first.to();
+            long last = first.lastOffset();
+            i++;
+            while (!inside && i < batches.size() && batches.get(i).epoch() == epoch) {
+                ReplicaEvent.FetchedBatch next = batches.get(i++);
+                Check.that(next.baseOffset() > last, "offsets of fetched batches increase", next.baseOffset(), last);
+                last = next.lastOffset();
+                to = next.to();
+            }
+            effects.add(
+                    inside
+                            ? new Effect.StageRest(first.from(), to, epoch, log.stagedEnd())
+                            : new Effect.StageFetched(first.from(), to, epoch));
+            log.stage(last + 1);
+            askFrom = -1;
+        }
+        leaderMark = answer.highWatermark();
+        leaderStart = answer.logStart();
+        if (log.stagedEnd() == log.end()) {
+            adoptLeaderMark(effects);
+        }
+    }
+
+    /** G1.37: the leader has removed records only for later ones below its high watermark. */
+    private void noteCompacted(ReplicaEvent.FetchAnswered answer, Effects effects) {
+        for (int i = 0; i < answer.batches().size(); i++) {
+            if (answer.batches().get(i).shape() == Shape.THINNED
+                    && answer.highWatermark() > Math.max(log.end(), log.completeFrom())) {
+                log.completeFrom(answer.highWatermark());
+                effects.add(new Effect.StoreCompleteFrom(answer.highWatermark()));
+            }
+        }
+    }
+
+    void written(long end, Effects effects) {
+        log.written(end);
+        if (end == log.stagedEnd()) {
+            adoptLeaderMark(effects);
+        }
+    }
+
+    private void adoptLeaderMark(Effects effects) {
+        if (leaderMark >= 0) {
+            long mark = log.clamp(leaderMark);
+            if (mark != log.highWatermark()) {
+                log.highWatermark(mark);
+                effects.add(new Effect.HighWatermarkMoved(mark));
+                watchers.markMoved(effects);
+            }
+        }
+        raiseLogStart(leaderStart, effects);
+        leaderMark = -1;
+        leaderStart = -1;
+    }
+
+    private void raiseLogStart(long start, Effects effects) {
+        if (start > log.logStart() && start <= log.end()) {
+            long before = log.highWatermark();
+            log.logStart(start);
+            effects.add(new Effect.RaiseLogStart(start));
+            effects.add(new Effect.StoreLogStart(start));
+            if (log.highWatermark() != before) {
+                effects.add(new Effect.HighWatermarkMoved(log.highWatermark()));
+            }
+            watchers.startMoved(effects);
+        }
+    }
+
+    /** R4.41: consumers read from this log up to its own high watermark, which is never above the leader's. */
+    ReadVerdict consumerFetch(Fetch.OfConsumer fetch) {
+        ErrorCode error = ReadRules.epochError(fetch.leaderEpoch(), state.leaderEpoch());
+        ReadVerdict refusal = ReadRules.refusal(error, fetch, log);
+        return refusal != null ? refusal : ReadRules.allowed(fetch, log);
+    }
+
+    /** R6.30: truncates to the last offset that both logs can share, unless this replica first claims to lead (B26). */
+    private void diverged(EpochAndOffset leader, long leaderLogStart, Effects effects) {
+        Divergence divergence = new Divergence(settings.self(), log, state);
+        if (!claimed) {
+            claim = divergence.claim(leader);
+            if (claim != null) {
+                claimed = true;
+                claimEpoch = leader.epoch();
+                effects.say(
+                        "has records that broker %d lacks after the loss of the whole ISR: its log ends epoch %d at offset %d, this log at %d",
+                        state.leader(), leader.epoch(), leader.offset(), log.end());
+                // R3.26: this replica must not lead with records that the leader has deleted.
+                raiseLogStart(Math.min(leaderLogStart, divergence.commonEnd(leader)), effects);
+                return;
+            }
+        }
+        claim = null;
+        discard(
+                divergence.commonEnd(leader),
+                String.format(
+                        "the log of broker %d ends epoch %d at offset %d; this log has the epochs %s and ends at"
+                                + " offset %d",
+                        state.leader(), leader.epoch(), leader.offset(), log.epochs(), log.end()),
+                effects);
+    }
+
+    void leaderOffsets(ReplicaEvent.LeaderOffsets offsets, Effects effects) {
+        if (phase != Phase.ASKING || offsets.leaderEpoch() != state.leaderEpoch()) {
+            return;
+        }
+        phase = Phase.FETCHING;
+        if (offsets.latest() < log.end()) {
+            discard(
+                    offsets.latest(),
+                    String.format(
+                            "the log of broker %d ends at offset %d, this log at %d",
+                            state.leader(), offsets.latest(), log.end()),
+                    effects);
+        } else if (offsets.earliest() > log.end()) {
+            phase = Phase.TRUNCATING;
+            effects.add(new Effect.TruncateFully(
+                    offsets.earliest(),
+                    String.format(
+                            "the log of broker %d starts at offset %d, this log ends at %d",
+                            state.leader(), offsets.earliest(), log.end())));
+        }
+    }
+
+    /** B27: truncates records that the leader does not have, and keeps them first if they may be committed. */
+    private void discard(long target, String reason, Effects effects) {
+        String keep = new Divergence(settings.self(), log, state).reasonToKeep(target);
+        if (keep != null) {
+            effects.add(new Effect.SetAside(target, keep));
+        }
+        truncate(target, reason, effects);
+    }
+
+    private void truncate(long target, String reason, Effects effects) {
+        phase = Phase.TRUNCATING;
+        effects.sayAlways(
+                "truncating from %d to %d%s: %s",
+                log.end(),
+                target,
+                target < log.highWatermark() ? " (below the high watermark " + log.highWatermark() + ")" : "",
+                reason);
+        effects.add(new Effect.Truncate(target, reason));
+    }
+
+    /** R9.11: number of offsets by which this log ends below the leader's high watermark, as of the last answer. */
+    long lag() {
+        return Math.max(0, toldMark - log.end());
+    }
+
+    /** B11. */
+    Explanation.Followership explain(long nowMs) {
+        boolean delayed = phase == Phase.FETCHING && delayedUntilMs > nowMs;
+        return new Explanation.Followership(
+                state.leader(),
+                delayed ? Explanation.Activity.DELAYED : Explanation.Activity.valueOf(phase.name()),
+                Math.max(log.end(), askFrom),
+                delayed ? delayedUntilMs - nowMs : 0,
+                lastError,
+                toldMark,
+                toldMs == FollowerProgress.NEVER ? Explanation.NEVER_MS : nowMs - toldMs);
+    }
+
+    void truncated() {
+        phase = Phase.FETCHING;
+    }
+
+    void fetchFailed(int leaderEpoch, long nowMs) {
+        if (leaderEpoch == state.leaderEpoch()) {
+            if (phase == Phase.ASKING) {
+                phase = Phase.FETCHING;
+            }
+            delayedUntilMs = nowMs + settings.fetchRetryMs();
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.tidemark.broker.core.replica;
+
+import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.metadata.ErrorCode;
+
+/** Answers reads at the leader of one epoch: fetches of consumers and followers, and questions about offsets. */
+final class LeaderReads {
+    private final LeaderState leader;
+    private final LogView log;
+    private final ClientLease lease;
+
+    LeaderReads(LeaderState leader, ClientLease lease) {
+        this.leader = leader;
+        this.log = leader.log();
+        this.lease = lease;
+    }
+
+    /** The reason why a follower's fetch gets no records: an error or a divergence; null if the follower may read. */
+    ReadVerdict refusal(Fetch.OfFollower fetch, long nowMs) {
+        ErrorCode error = error(fetch);
+        Claim claim = Claim.at(fetch.offset());
+        if (error == ErrorCode.NONE && claim != null && leader.comparison().claimed(claim, fetch, nowMs)) {
+            // B26: the follower keeps its records, and repeats its claim after a moment.
+            error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+        }
+        return ReadRules.refusal(error, fetch, log);
+    }
+
+    private ErrorCode error(Fetch.OfFollower fetch) {
+        BrokerView view = leader.brokers().get(fetch.replicaId());
+        FollowerProgress follower = leader.followers().get(fetch.replicaId());
+        ErrorCode error = ReadRules.epochError(fetch.leaderEpoch(), leader.leaderEpoch());
+        if (error == ErrorCode.NONE && follower == null) {
+            // R4.4: the follower's metadata may be newer than this leader's.
+            error = fetch.leaderEpoch() >= 0 ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+        }
+        long senderEpoch = fetch.clock().brokerEpoch();
+        if (error == ErrorCode.NONE && senderEpoch != -1 && view != null && view.epoch() > senderEpoch) {
+            // R4.11: a late fetch of an earlier incarnation.
+            error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+        }
+        return error;
+    }
+
+    /** A follower reads all that is written, synced or not (B16). */
+    ReadVerdict allowed(Fetch.OfFollower fetch) {
+        return new ReadVerdict.Allowed(
+                log.writtenEnd(),
+                log.highWatermark(),
+                log.stableOffset(),
+                log.logStart(),
+                !leader.partition().isr().contains(fetch.replicaId()));
+    }
+
+    /** A consumer is sent to a replica in its rack if there is one (R4.40). */
+    ReadVerdict consumerFetch(Fetch.OfConsumer fetch, long nowMs) {
+        ErrorCode error = lease.error(fetch.leaderEpoch(), nowMs);
+        if (error == ErrorCode.NONE
+                && fetch.offset() > log.writtenEnd()
+                && leader.comparison().undecided()) {
+            // B26: a longer log may still lead. OFFSET_OUT_OF_RANGE would make the consumer reset its position.
+            error = ErrorCode.OFFSET_NOT_AVAILABLE;
+        }
+        ReadVerdict refusal = ReadRules.refusal(error, fetch, log);
+        if (refusal != null) {
+            return refusal;
+        }
+        int nearest = nearest(fetch);
+        return nearest == leader.self()
+                ? ReadRules.allowed(fetch, log)
+                : new ReadVerdict.Elsewhere(nearest, log.highWatermark(), log.logStart());
+    }
+
+    private int nearest(Fetch.OfConsumer fetch) {
+        return fetch.rack().isEmpty()
+                ? leader.self()
+                : NearestReplica.of(
+                        fetch.rack(),
+                        fetch.offset(),
+                        leader.self(),
+                        leader.isr().isr(),
+                        leader.followers(),
+                        leader.brokers());
+    }
+
+    OffsetQuery.Answer offset(OffsetQuery query, long nowMs) {
+        ErrorCode error = query.fromClient()
+                ? lease.error(query.leaderEpoch(), nowMs)
+                : ReadRules.epochError(query.leaderEpoch(), leader.leaderEpoch());
+        if (error != ErrorCode.NONE) {
+            return OffsetQuery.Answer.refused(error);
+        }
+        if (query.bound() == OffsetQuery.Bound.EARLIEST) {
+            long start = log.logStart();
+            return new OffsetQuery.Answer(ErrorCode.NONE, start, log.epochs().epochAt(start));
+        }
+        if (query.bound() == OffsetQuery.Bound.LATEST && query.fromClient() && markBehindEpochStart()) {
+            // R3.22: an earlier leader may have exposed records above this high watermark.
+            return OffsetQuery.Answer.refused(ErrorCode.OFFSET_NOT_AVAILABLE);
+        }
+        long end = query.fromClient() ? log.visibleEnd(query.committed()) : log.writtenEnd();
+        return new OffsetQuery.Answer(ErrorCode.NONE, end, leader.leaderEpoch());
+    }
+
+    /**
+     * True if look-ups at or above the high watermark must be refused, because an earlier leader may have exposed more
+     * (R3.22).
+     */
+    boolean markBehindEpochStart() {
+        return log.highWatermark() < leader.epochStart();
+    }
+
+    EpochQuery.Answer epochEnd(EpochQuery query) {
+        ErrorCode error = ReadRules.epochError(query.leaderEpoch(), leader.leaderEpoch());
+        if (error != ErrorCode.NONE) {
+            return EpochQuery.Answer.refused(error);
+        }
+        EpochAndOffset found = log.epochs().endOffsetFor(query.epoch(), log.writtenEnd());
+        return new EpochQuery.Answer(ErrorCode.NONE, found.epoch(), found.offset());
+    }
+}

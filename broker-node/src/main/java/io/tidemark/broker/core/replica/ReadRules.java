@@ -1,0 +1,53 @@
+package io.tidemark.broker.core.replica;
+
+import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.metadata.ErrorCode;
+
+/** Decides which reads a replica refuses, in the order of R4.2, R4.5 and R4.6. */
+final class ReadRules {
+    private ReadRules() {}
+
+    /**
+     * R4.2: compares the reader's leader epoch with the current one. {@code asked} is -1 if the reader does not state
+     * it.
+     */
+    static ErrorCode epochError(int asked, int current) {
+        if (asked < 0 || asked == current) {
+            return ErrorCode.NONE;
+        }
+        return asked < current ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH;
+    }
+
+    /**
+     * The error or the divergence; null if the reader may read.
+     *
+     * @param error that the fetch gets whatever it asks for, or NONE
+     */
+    static ReadVerdict refusal(ErrorCode error, Fetch fetch, LogView log) {
+        if (error != ErrorCode.NONE) {
+            return new ReadVerdict.Refused(error);
+        }
+        long offset = fetch.offset();
+        int lastFetchedEpoch = fetch.lastFetchedEpoch();
+        if (lastFetchedEpoch >= 0) {
+            EpochAndOffset found = log.epochs().endOffsetFor(lastFetchedEpoch, log.writtenEnd());
+            if (found.isUndefined() || offset < log.logStart()) {
+                return outOfRange(log);
+            }
+            if (found.epoch() < lastFetchedEpoch || found.offset() < offset) {
+                return new ReadVerdict.Diverges(found.epoch(), found.offset(), log.highWatermark(), log.logStart());
+            }
+        }
+        return offset < log.logStart() || offset > log.writtenEnd() ? outOfRange(log) : null;
+    }
+
+    private static ReadVerdict outOfRange(LogView log) {
+        return new ReadVerdict.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, log.highWatermark(), log.logStart());
+    }
+
+    /** Consumers read up to the high watermark, or with read_committed up to the last stable offset (T3.11). */
+    static ReadVerdict allowed(Fetch.OfConsumer fetch, LogView log) {
+        return new ReadVerdict.Allowed(
+                log.visibleEnd(fetch.committed()), log.highWatermark(), log.stableOffset(), log.logStart(), false);
+    }
+}

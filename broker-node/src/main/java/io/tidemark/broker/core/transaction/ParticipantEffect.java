@@ -1,0 +1,15 @@
+package io.tidemark.broker.core.transaction;
+
+import io.tidemark.model.metadata.ErrorCode;
+
+/** An action that a {@link Participant} requests; effects are carried out in order. */
+public sealed interface ParticipantEffect {
+    /** Send a request to the producer's coordinator, and report {@link ParticipantEvent.Answered}. */
+    record Ask(long number, Request request) implements ParticipantEffect {}
+
+    /** Refuse a waiting batch with this error. With NONE, check the batch again, and append it if it passes. */
+    record Released(long token, ErrorCode error) implements ParticipantEffect {}
+
+    /** Write this marker, because no coordinator will send one. Then report {@link ParticipantEvent.AbortEnded}. */
+    record Abort(Marker marker) implements ParticipantEffect {}
+}

@@ -1,0 +1,416 @@
+package io.tidemark.broker.net.peer;
+
+import io.tidemark.broker.core.replica.FetchPosition;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaEvent.FetchedBatch.Shape;
+import io.tidemark.broker.partition.FollowingPartition;
+import io.tidemark.broker.partition.LoopServices;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.traffic.FetchedFrom;
+import io.tidemark.broker.partition.traffic.ReplicationQuota;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.ErrorCode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches from one leader for all partitions of a loop that follow it. The requests of its incremental session
+ * (KIP-227) name only partitions whose position has moved. The offset in a request is also the acknowledgement, so it
+ * is read after everything appended is written (B22).
+ *
+ * <p>One request is in flight at a time, with one exception: while it waits at the leader, another partition may get a
+ * new position (because it has just begun to follow, or has synced the first batch of an epoch, R5.24). A second
+ * request sends that position at once and makes the leader answer the first. Otherwise the records that this partition
+ * has written would stay unacknowledged meanwhile.
+ */
+final class LeaderFetch {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderFetch.class);
+    /** This version has topic ids, the sender's broker epoch, and diverging epochs. */
+    static final short FETCH_VERSION = 17;
+
+    private static final long FIRST_BACKOFF_MS = 20;
+    private static final long MAX_BACKOFF_MS = 500;
+
+    /** The longest time for which a sync may delay the fetches of other partitions. */
+    private static final long SYNC_PATIENCE_MS = 5;
+
+    private final int leader;
+    private final PartitionLoop loop;
+    private final Function<Endpoint, PeerLink> links;
+    private final IntFunction<Endpoint> endpoints;
+    private final FollowerFetchers.Settings settings;
+    private final Map<PartitionId, FollowingPartition> partitions = new LinkedHashMap<>();
+    private final LeaderSession session = new LeaderSession();
+    /** Partitions whose position may differ from the one sent last. */
+    private final Set<FollowingPartition> moved = new LinkedHashSet<>();
+
+    private PeerLink connection;
+    /** Number of requests without a response, at most two. */
+    private int inFlight;
+
+    private boolean closed;
+    private long backoffMs = FIRST_BACKOFF_MS;
+    private long notBeforeMs = Long.MIN_VALUE;
+    private boolean reachable = true;
+
+    /** Until this moment the next request may wait for a sync; monotonic milliseconds. */
+    private long syncPatienceEndsMs = Long.MIN_VALUE;
+
+    /** Ends that wait; null while no request waits. */
+    private LoopServices.Timer syncTimer;
+
+    private long requests;
+    private long bytes;
+
+    LeaderFetch(
+            int leader,
+            PartitionLoop loop,
+            Function<Endpoint, PeerLink> links,
+            IntFunction<Endpoint> endpoints,
+            FollowerFetchers.Settings settings) {
+        this.leader = leader;
+        this.loop = loop;
+        this.links = links;
+        this.endpoints = endpoints;
+        this.settings = settings;
+    }
+
+    int leader() {
+        return leader;
+    }
+
+    FetchedFrom fetched() {
+        Endpoint endpoint = endpoints.apply(leader);
+        return new FetchedFrom(
+                leader,
+                endpoint == null ? "" : endpoint.host(),
+                endpoint == null ? -1 : endpoint.port(),
+                requests,
+                bytes);
+    }
+
+    void add(FollowingPartition partition) {
+        partitions.put(partition.id(), partition);
+        moved.add(partition);
+    }
+
+    /** Removes a partition. Returns true if it was the last one: the connection is closed then. */
+    boolean remove(FollowingPartition partition) {
+        partitions.remove(partition.id());
+        moved.remove(partition);
+        session.leave(partition.id());
+        if (partitions.isEmpty()) {
+            closed = true;
+            if (connection != null) {
+                connection.close();
+            }
+        }
+        return closed;
+    }
+
+    void moved(FollowingPartition partition) {
+        moved.add(partition);
+    }
+
+    void sendIfDue(long nowMs) {
+        if (closed || nowMs < notBeforeMs || inFlight > 0 && !secondIsDue()) {
+            return;
+        }
+        if (inFlight == 0 && nowMs < syncPatienceEndsMs && anySyncing() && !anyNewPosition()) {
+            // A request now would only take these partitions out of the session, and a second one would bring them
+            // back.
+            if (syncTimer == null) {
+                syncTimer = loop.at(syncPatienceEndsMs, () -> {});
+            }
+            return;
+        }
+        if (syncTimer != null) {
+            syncTimer.cancel();
+            syncTimer = null;
+        }
+        if (session.epoch() == 0) {
+            session.startOver();
+            moved.addAll(partitions.values());
+        }
+        Map<TopicId, FetchRequestData.FetchTopic> rows = new LinkedHashMap<>();
+        for (FollowingPartition partition : moved) {
+            name(partition, rows, nowMs);
+        }
+        moved.clear();
+        List<FetchRequestData.ForgottenTopic> forgotten = new ArrayList<>();
+        session.takeLeaving().forEach(gone -> forgotten.add(forgotten(gone)));
+        if (session.isEmpty() && forgotten.isEmpty() || !connect(nowMs)) {
+            return;
+        }
+        FetchRequestData data = new FetchRequestData()
+                .setReplicaState(new FetchRequestData.ReplicaState()
+                        .setReplicaId(settings.brokerId())
+                        .setReplicaEpoch(settings.brokerEpoch().getAsLong()))
+                .setMaxWaitMs(session.maxWaitMs(settings.maxWaitMs()))
+                .setMinBytes(settings.minBytes())
+                .setMaxBytes(settings.responseMaxBytes())
+                .setIsolationLevel(IsolationLevel.READ_UNCOMMITTED.id())
+                .setSessionId(session.id())
+                .setSessionEpoch(session.epoch())
+                .setTopics(new ArrayList<>(rows.values()))
+                .setForgottenTopicsData(forgotten);
+        session.sent();
+        inFlight++;
+        requests++;
+        connection.send(new FetchRequest(data, FETCH_VERSION), new Answer(session.generation()));
+    }
+
+    private boolean secondIsDue() {
+        return inFlight == 1 && session.established() && anyNewPosition();
+    }
+
+    private boolean anySyncing() {
+        for (FollowingPartition partition : moved) {
+            if (partition.syncing()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean anyNewPosition() {
+        for (FollowingPartition partition : moved) {
+            FetchPosition position = partition.position();
+            if (position != null && position.leader() == leader && !session.knows(partition.id(), position)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void name(FollowingPartition partition, Map<TopicId, FetchRequestData.FetchTopic> rows, long nowMs) {
+        PartitionId id = partition.id();
+        FetchPosition position = partition.position();
+        if (position == null || position.leader() != leader) {
+            session.leave(id);
+            long due = partition.deadlineMs();
+            if (due != Long.MAX_VALUE) {
+                loop.at(Math.max(due, nowMs + 1), () -> again(partition));
+            }
+            return;
+        }
+        if (session.knows(id, position)) {
+            return;
+        }
+        ReplicationQuota quota = partition.quota();
+        if (quota != null && !quota.open(nowMs)) {
+            session.leave(id);
+            loop.at(quota.askAgainMs(nowMs), () -> again(partition));
+            return;
+        }
+        session.tell(id, position, inFlight > 0);
+        rows.computeIfAbsent(
+                        id.topicId(),
+                        topic -> new FetchRequestData.FetchTopic().setTopicId(new Uuid(topic.high(), topic.low())))
+                .partitions()
+                .add(new FetchRequestData.FetchPartition()
+                        .setPartition(id.partition())
+                        .setCurrentLeaderEpoch(position.leaderEpoch())
+                        .setFetchOffset(position.offset())
+                        .setLastFetchedEpoch(position.lastFetchedEpoch())
+                        .setLogStartOffset(position.logStart())
+                        .setPartitionMaxBytes(settings.partitionMaxBytes()));
+    }
+
+    /** A partition may have gone meanwhile and come back as another one, which is fetched for itself. */
+    private void again(FollowingPartition partition) {
+        if (partitions.get(partition.id()) == partition) {
+            moved.add(partition);
+        }
+    }
+
+    private static FetchRequestData.ForgottenTopic forgotten(PartitionId id) {
+        return new FetchRequestData.ForgottenTopic()
+                .setTopicId(new Uuid(id.topicId().high(), id.topicId().low()))
+                .setPartitions(List.of(id.partition()));
+    }
+
+    private boolean connect(long nowMs) {
+        if (connection != null && connection.usable()) {
+            return true;
+        }
+        Endpoint endpoint = endpoints.apply(leader);
+        if (endpoint == null) {
+            backOff(nowMs);
+            return false;
+        }
+        connection = links.apply(endpoint);
+        if (session.epoch() != 0) {
+            session.startOver();
+            backOff(nowMs);
+            return false;
+        }
+        return true;
+    }
+
+    private void backOff(long nowMs) {
+        notBeforeMs = nowMs + backoffMs;
+        backoffMs = Math.min(MAX_BACKOFF_MS, backoffMs * 2);
+        loop.at(notBeforeMs, () -> {});
+    }
+
+    private final class Answer implements PeerCallback {
+        private final int generation;
+
+        private Answer(int generation) {
+            this.generation = generation;
+        }
+
+        @Override
+        public void answered(PeerResponse response) {
+            loop.refreshTime();
+            inFlight--;
+            if (closed || generation != session.generation()) {
+                return;
+            }
+            if (!reachable) {
+                reachable = true;
+                LOG.info("broker {} answers fetches again", leader);
+            }
+            FetchResponse body = (FetchResponse) response.body();
+            if (body.error() != Errors.NONE) {
+                session.startOver();
+                if (body.error() != Errors.FETCH_SESSION_ID_NOT_FOUND
+                        && body.error() != Errors.INVALID_FETCH_SESSION_EPOCH) {
+                    LOG.warn("broker {} refuses fetches: {}", leader, body.error());
+                    backOff(loop.now().ms());
+                }
+                return;
+            }
+            backoffMs = FIRST_BACKOFF_MS;
+            for (FetchResponseData.FetchableTopicResponse topic : body.data().responses()) {
+                TopicId topicId = new TopicId(
+                        topic.topicId().getMostSignificantBits(),
+                        topic.topicId().getLeastSignificantBits());
+                for (FetchResponseData.PartitionData row : topic.partitions()) {
+                    deliver(new PartitionId(topicId, row.partitionIndex()), row, response);
+                }
+            }
+            syncPatienceEndsMs = loop.now().ms() + SYNC_PATIENCE_MS;
+            session.answered(body.sessionId());
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            inFlight--;
+            if (closed || generation != session.generation()) {
+                return;
+            }
+            if (reachable) {
+                reachable = false;
+                LOG.info("cannot fetch from broker {}, retrying: {}", leader, cause.toString());
+            }
+            loop.refreshTime();
+            session.startOver();
+            backOff(loop.now().ms());
+        }
+    }
+
+    private void deliver(PartitionId id, FetchResponseData.PartitionData row, PeerResponse response) {
+        FollowingPartition partition = partitions.get(id);
+        FetchPosition asked = session.asked(id);
+        if (partition == null || asked == null) {
+            return;
+        }
+        moved.add(partition);
+        ErrorCode error = ErrorCode.answered(row.errorCode());
+        EpochAndOffset diverging = row.divergingEpoch().epoch() < 0
+                ? EpochAndOffset.UNDEFINED
+                : new EpochAndOffset(
+                        row.divergingEpoch().epoch(), row.divergingEpoch().endOffset());
+        ByteBuffer records = row.records() instanceof MemoryRecords memory ? memory.buffer() : ByteBuffer.allocate(0);
+        List<ReplicaEvent.FetchedBatch> batches = new ArrayList<>();
+        if (error == ErrorCode.NONE && !batchesOf(records, partition.compacted(), batches)) {
+            LOG.warn("[{}] batches fetched from broker {} are damaged, retrying", partition.name(), leader);
+            error = ErrorCode.UNKNOWN_SERVER_ERROR;
+            batches.clear();
+        }
+        if (error != ErrorCode.NONE) {
+            // The leader keeps the partition in the session after an error. Remove it, so that its position is sent
+            // again after the pause.
+            session.leave(id);
+        }
+        ReplicationQuota quota = partition.quota();
+        if (quota != null) {
+            quota.moved(records.remaining(), loop.now().ms());
+        }
+        bytes += records.remaining();
+        response.retainFrame();
+        partition.fetched(
+                new ReplicaEvent.FetchAnswered(
+                        asked.leaderEpoch(),
+                        asked.offset(),
+                        error,
+                        diverging,
+                        row.highWatermark(),
+                        row.logStartOffset(),
+                        batches),
+                records,
+                response::releaseFrame);
+    }
+
+    /**
+     * Reads the batch headers and verifies every checksum again; returns false if the bytes are not sound batches. A
+     * batch that is cut off at the end is ignored.
+     */
+    static boolean batchesOf(ByteBuffer records, boolean compacted, List<ReplicaEvent.FetchedBatch> batches) {
+        int at = records.position();
+        while (records.limit() - at >= BatchHeader.SIZE) {
+            BatchHeader header = BatchHeader.read(records, at);
+            if (!header.isPlausible()) {
+                return false;
+            }
+            if (header.sizeInBytes() > records.limit() - at) {
+                // The last batch did not fit into the response.
+                return true;
+            }
+            if (!BatchHeader.checksumMatches(records, at, header.sizeInBytes())) {
+                return false;
+            }
+            batches.add(new ReplicaEvent.FetchedBatch(
+                    header.baseOffset(),
+                    header.lastOffset(),
+                    header.leaderEpoch(),
+                    at,
+                    at + header.sizeInBytes(),
+                    header.isThinned() ? Shape.THINNED : compacted ? Shape.GATHERED : Shape.ORIGINAL));
+            at += header.sizeInBytes();
+        }
+        return true;
+    }
+
+    /** Asks the leader for the start and end of its log (R6.35); the partition receives the outcome. */
+    void askOffsets(FollowingPartition partition, int leaderEpoch) {
+        if (connect(loop.now().ms())) {
+            new LeaderOffsets(loop, settings.brokerId(), connection, partition, leaderEpoch).ask();
+        } else {
+            partition.heard(new ReplicaEvent.FetchFailed(leaderEpoch));
+        }
+    }
+}

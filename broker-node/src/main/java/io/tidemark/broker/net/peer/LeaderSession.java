@@ -1,0 +1,138 @@
+package io.tidemark.broker.net.peer;
+
+import io.tidemark.broker.core.replica.FetchPosition;
+import io.tidemark.model.PartitionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Tracks the follower's side of one incremental fetch session (KIP-227): its id and epoch, and the positions that the
+ * leader has been sent, with up to two requests in flight.
+ */
+final class LeaderSession {
+    private int id;
+    /** Epoch of the next request; 0 opens a session. */
+    private int epoch;
+    /** Number of this session; answers to requests of earlier sessions are ignored. */
+    private int generation;
+    /** Positions as of the last request sent. */
+    private final Map<PartitionId, FetchPosition> told = new HashMap<>();
+    /**
+     * With two requests in flight: positions as of the older one, for the partitions where the younger differs; null if
+     * the older did not include the partition.
+     */
+    private final Map<PartitionId, FetchPosition> toldBefore = new HashMap<>();
+
+    private final Set<PartitionId> leaving = new LinkedHashSet<>();
+    /** True if the leader has no free slot for a session, so that every request names all partitions. */
+    private boolean refused;
+
+    int id() {
+        return id;
+    }
+
+    int epoch() {
+        return epoch;
+    }
+
+    int generation() {
+        return generation;
+    }
+
+    /**
+     * How long the next request may wait at the leader. One that opens a session does not wait, so that further
+     * requests can follow.
+     */
+    int maxWaitMs(int full) {
+        return epoch == 0 && !refused ? 0 : full;
+    }
+
+    /**
+     * True if the leader has confirmed the session, so that a second request may be sent before the first is answered.
+     */
+    boolean established() {
+        return id != 0;
+    }
+
+    /** Makes the next request open a new session and name all partitions. */
+    void startOver() {
+        id = 0;
+        epoch = 0;
+        generation++;
+        told.clear();
+        toldBefore.clear();
+        leaving.clear();
+    }
+
+    /** A request with {@link #epoch} is being sent. */
+    void sent() {
+        if (epoch > 0) {
+            advance();
+        }
+    }
+
+    /** The oldest request in flight was answered with this session id; 0 if the leader keeps no session. */
+    void answered(int sessionId) {
+        refused = sessionId == 0;
+        if (refused) {
+            startOver();
+        } else if (epoch == 0) {
+            id = sessionId;
+            epoch = 1;
+        }
+        toldBefore.clear();
+    }
+
+    private void advance() {
+        epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+    }
+
+    /**
+     * The position that the oldest request in flight has for a partition; null if it does not include the partition.
+     */
+    FetchPosition asked(PartitionId partition) {
+        return toldBefore.containsKey(partition) ? toldBefore.get(partition) : told.get(partition);
+    }
+
+    boolean knows(PartitionId partition, FetchPosition position) {
+        return position.equals(told.get(partition));
+    }
+
+    /**
+     * Adds a position to the next request.
+     *
+     * @param second true if another request is in flight
+     */
+    void tell(PartitionId partition, FetchPosition position, boolean second) {
+        leaving.remove(partition);
+        FetchPosition before = told.put(partition, position);
+        if (second) {
+            toldBefore.put(partition, before);
+        }
+    }
+
+    /**
+     * Removes a partition from the session with the next request, if the leader has it and no position is added before
+     * then.
+     */
+    void leave(PartitionId partition) {
+        if (told.remove(partition) != null) {
+            leaving.add(partition);
+        }
+    }
+
+    /** Returns the partitions that the next request must remove from the session, and clears them. */
+    List<PartitionId> takeLeaving() {
+        List<PartitionId> result = new ArrayList<>(leaving);
+        leaving.clear();
+        return result;
+    }
+
+    boolean isEmpty() {
+        return told.isEmpty();
+    }
+}

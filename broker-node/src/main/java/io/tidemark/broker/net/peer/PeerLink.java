@@ -1,0 +1,18 @@
+package io.tidemark.broker.net.peer;
+
+import org.apache.kafka.common.requests.AbstractRequest;
+
+/**
+ * A connection to another broker that sends requests in order. Once it has ended it is never reused. Every request gets
+ * exactly one outcome. Called on the event loop only.
+ */
+public interface PeerLink {
+    /** False once the connection has ended; it never becomes true again. */
+    boolean usable();
+
+    /** Sends a request in the version it was built for. The callback is never called from within this method. */
+    void send(AbstractRequest request, PeerCallback callback);
+
+    /** Closes the connection; pending requests fail. */
+    void close();
+}

@@ -1,0 +1,14 @@
+package io.tidemark.broker.net.peer;
+
+import io.tidemark.broker.net.TlsEngines;
+import io.tidemark.broker.security.login.Logins;
+
+/**
+ * The client's half of the inter-broker listener's protocol (U4.5).
+ *
+ * @param tls null without TLS
+ * @param logins null without SASL
+ */
+public record PeerSecurity(TlsEngines tls, Logins logins) {
+    public static final PeerSecurity PLAINTEXT = new PeerSecurity(null, null);
+}

@@ -1,0 +1,83 @@
+package io.tidemark.broker.partition.loop;
+
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.LocalChanges;
+import io.tidemark.model.metadata.PartitionState;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Summarises a metadata change of many partitions of this broker in one log line: how many changed in which way, and
+ * some of their names.
+ */
+final class ChangeSummary {
+    /** Up to this number of changed partitions, each has its own lines instead. */
+    private static final int FEW = 10;
+
+    private static final int NAMED = 3;
+
+    private enum Change {
+        LEADS("now leader of"),
+        RESIGNED("no longer leader of"),
+        FOLLOWS("follower of a new leader in"),
+        NO_LEADER("no leader in"),
+        OTHER("other ISR or replicas in"),
+        REMOVED("removed");
+
+        private final String words;
+
+        Change(String words) {
+            this.words = words;
+        }
+    }
+
+    private ChangeSummary() {}
+
+    /** Empty if only few partitions change. */
+    static Optional<String> of(ClusterImage before, ClusterImage after, LocalChanges changes, int broker) {
+        int all = changes.changed().size() + changes.removed().size();
+        if (all <= FEW) {
+            return Optional.empty();
+        }
+        Map<Change, List<String>> names = new EnumMap<>(Change.class);
+        for (PartitionState state : changes.changed()) {
+            names.computeIfAbsent(change(before.partition(state.id()), state, broker), kind -> new ArrayList<>())
+                    .add(name(after, state.id()));
+        }
+        for (PartitionId id : changes.removed()) {
+            names.computeIfAbsent(Change.REMOVED, kind -> new ArrayList<>()).add(name(before, id));
+        }
+        return Optional.of(all + " partitions of this broker changed: "
+                + names.entrySet().stream()
+                        .map(entry -> entry.getKey().words + " " + some(entry.getValue()))
+                        .collect(Collectors.joining(", ")));
+    }
+
+    /** @param before null if the partition is new here */
+    private static Change change(PartitionState before, PartitionState after, int broker) {
+        int leader = before == null ? PartitionState.NO_LEADER : before.leader();
+        if (after.leader() == leader) {
+            return after.hasLeader() ? Change.OTHER : Change.NO_LEADER;
+        } else if (after.leader() == broker) {
+            return Change.LEADS;
+        } else if (leader == broker) {
+            return Change.RESIGNED;
+        }
+        return after.hasLeader() ? Change.FOLLOWS : Change.NO_LEADER;
+    }
+
+    private static String name(ClusterImage image, PartitionId id) {
+        return image.topic(id.topicId()).name() + "-" + id.partition();
+    }
+
+    private static String some(List<String> names) {
+        return names.size() + " ("
+                + names.stream().limit(NAMED).collect(Collectors.joining(", "))
+                + (names.size() > NAMED ? ", ...)" : ")");
+    }
+}

@@ -1,0 +1,188 @@
+package io.tidemark.broker.partition.loop;
+
+import io.tidemark.broker.controllers.MetadataWaiter;
+import io.tidemark.broker.core.replica.BrokerView;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.LocalChanges;
+import io.tidemark.model.metadata.PartitionState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes each new cluster image to the partitions of this broker. A partition receives its state together with the
+ * brokers and the topic configuration of the same image (B3).
+ *
+ * <p>Called only on the thread that follows the metadata log, except {@link #image} and {@link #whenApplied}.
+ */
+public final class MetadataPublisher implements MetadataWaiter {
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataPublisher.class);
+
+    private final ReplicaSettings replicaSettings;
+    private final TopicSettings topicDefaults;
+    private final Partitions partitions;
+    private volatile ClusterImage image = ClusterImage.EMPTY;
+    private final NavigableMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
+
+    public MetadataPublisher(ReplicaSettings replicaSettings, TopicSettings topicDefaults, Partitions partitions) {
+        this.replicaSettings = replicaSettings;
+        this.topicDefaults = topicDefaults;
+        this.partitions = partitions;
+    }
+
+    /** The newest published image. May be called on any thread. */
+    public ClusterImage image() {
+        return image;
+    }
+
+    @Override
+    public CompletionStage<Void> whenApplied(long index) {
+        CompletableFuture<Void> done;
+        synchronized (waiting) {
+            if (image.index() >= index) {
+                return CompletableFuture.completedFuture(null);
+            }
+            done = waiting.computeIfAbsent(index, ignored -> new CompletableFuture<>());
+        }
+        return done;
+    }
+
+    /** Publishes the next image. Its index must not be lower than that of the last one. */
+    public void publish(ClusterImage after) {
+        publish(after, Removal.DELETE);
+    }
+
+    /** @param gone what to do with the logs of partitions that this broker no longer has */
+    public void publish(ClusterImage after, Removal gone) {
+        ClusterImage before = image;
+        LocalChanges changes = LocalChanges.between(before, after, replicaSettings.self());
+        image = after;
+        ChangeSummary.of(before, after, changes, replicaSettings.self()).ifPresent(summary -> {
+            LOG.info("metadata index {}: {}", after.index(), summary);
+            partitions.loops().forEach(loop -> loop.lines().summarised());
+        });
+        for (PartitionId id : changes.removed()) {
+            PartitionLoop loop = partitions.loopOf(id);
+            loop.post(() -> {
+                PartitionHost host = loop.host(id);
+                if (host != null) {
+                    loop.remove(host, gone);
+                }
+            });
+        }
+        for (PartitionState state : changes.changed()) {
+            publish(state, after);
+        }
+        for (PartitionState state : changes.eligibility()) {
+            PartitionLoop loop = partitions.loopOf(state.id());
+            ReplicaEvent.EligibilityChanged event =
+                    new ReplicaEvent.EligibilityChanged(viewOf(state, after), after.index());
+            loop.post(() -> {
+                PartitionHost host = loop.host(state.id());
+                if (host != null) {
+                    host.receive(event);
+                }
+            });
+        }
+        for (PartitionState state : changes.reconfigured()) {
+            PartitionLoop loop = partitions.loopOf(state.id());
+            TopicSettings settings = settingsOf(state, after);
+            loop.post(() -> {
+                PartitionHost host = loop.host(state.id());
+                if (host != null) {
+                    host.settings(settings);
+                }
+            });
+        }
+        for (PartitionLoop loop : partitions.loops()) {
+            loop.ports().quotas().configure(after, replicaSettings.self());
+            loop.post(() -> loop.feedReached(after.index()));
+        }
+        complete(after.index());
+    }
+
+    private void publish(PartitionState state, ClusterImage after) {
+        PartitionLoop loop = partitions.loopOf(state.id());
+        String topic = after.topic(state.id().topicId()).name();
+        LogName name = new LogName(topic, state.id().partition());
+        TopicSettings settings = settingsOf(state, after);
+        ReplicaEvent.MetadataChanged event =
+                new ReplicaEvent.MetadataChanged(state, viewOf(state, after), after.index());
+        loop.post(() -> {
+            PartitionHost host = loop.host(state.id());
+            if (host == null) {
+                host = loop.create(state.id(), name, settings, replicaSettings);
+            }
+            host.metadata(event, settings);
+        });
+    }
+
+    private TopicSettings settingsOf(PartitionState state, ClusterImage after) {
+        String topic = after.topic(state.id().topicId()).name();
+        return TopicSettings.of(
+                after,
+                topic,
+                replicaSettings.self(),
+                topicDefaults,
+                (key, value) -> LOG.warn(
+                        "topic {}: ignoring the invalid setting {} = {}, the default applies", topic, key, value));
+    }
+
+    private static Map<Integer, BrokerView> viewOf(PartitionState state, ClusterImage image) {
+        Map<Integer, BrokerView> views = new HashMap<>();
+        for (int id : state.replicas()) {
+            BrokerState broker = image.broker(id);
+            if (broker != null) {
+                views.put(id, new BrokerView(id, broker.epoch(), broker.active(), broker.rack()));
+            }
+        }
+        return views;
+    }
+
+    private void complete(long index) {
+        Map<Long, CompletableFuture<Void>> reached;
+        synchronized (waiting) {
+            NavigableMap<Long, CompletableFuture<Void>> head = waiting.headMap(index, true);
+            reached = new TreeMap<>(head);
+            head.clear();
+        }
+        reached.values().forEach(done -> done.complete(null));
+    }
+
+    /** Removes the logs that recovery has found but that belong to no partition of this broker in the current image. */
+    public void removeStrays(Removal removal) {
+        ClusterImage current = image;
+        for (PartitionLoop loop : partitions.loops()) {
+            loop.post(() -> {
+                for (PartitionHost host : List.copyOf(loop.hosts())) {
+                    PartitionState state = current.partition(host.id());
+                    if (host.state() == null
+                            && (state == null || !state.replicas().contains(replicaSettings.self()))) {
+                        LOG.warn(
+                                "[{}] is no longer assigned to this broker: its log is {}",
+                                host.name(),
+                                removal == Removal.DELETE
+                                        ? "deleted"
+                                        : "set aside, because the controllers may never have known the topic; delete"
+                                                + " the folder if you do not need its data");
+                        loop.remove(host, removal);
+                    }
+                }
+            });
+        }
+    }
+}

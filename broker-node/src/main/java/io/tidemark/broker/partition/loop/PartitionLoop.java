@@ -1,0 +1,487 @@
+package io.tidemark.broker.partition.loop;
+
+import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.partition.Fetchers;
+import io.tidemark.broker.partition.LoopServices;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.TransactionLinks;
+import io.tidemark.broker.partition.Turn;
+import io.tidemark.broker.partition.traffic.FetchedFrom;
+import io.tidemark.broker.partition.traffic.Tally;
+import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.OpenedLog;
+import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.PartitionId;
+import io.tidemark.node.MonoClock;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives many partitions on one thread, together with their timers and waiting readers. Each call of {@link #runOnce}
+ * is one turn of the loop:
+ *
+ * <pre>
+ *   1. runs the tasks that were posted: metadata, answers of the controllers, results of blocking work
+ *   2. runs the timers that are due
+ *   3. writes all batches staged since the last turn, with one gathering write per partition
+ *   4. runs the tasks of {@link #atTurnEnd}: waiting fetches are answered; back to step 3 if they staged something
+ *   5. starts the syncs of all these writes, so that they can share one commit of the file system
+ *   6. lets the followers send their next fetches
+ * </pre>
+ *
+ * So everything that arrives within one turn shares a write, a wake-up of each reader and a fetch. Requests do not wait
+ * for a turn: the host passes them to the partitions as it reads them, and then calls {@link #runOnce}.
+ *
+ * <p>Called on the partition loop only, except {@link #post}, {@link #execute}, {@link #index} and {@link #ports}.
+ */
+public final class PartitionLoop implements HostedLoop, LoopServices {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionLoop.class);
+    /** The most posted tasks to run in one turn, so that timers and writes are not delayed for too long. */
+    private static final int POSTED_PER_TURN = 10_000;
+    /** Cancelled timers that may stay in the queue before they are removed together. */
+    private static final int MAX_CANCELLED = 1_000;
+
+    /** Used if the loop has no host: its thread is then the one that has driven it last. */
+    private final class ByHand implements Waker {
+        @Override
+        public void wake() {}
+
+        @Override
+        public boolean inLoop() {
+            return Thread.currentThread() == thread;
+        }
+    }
+
+    private static final class Due implements Timer, Comparable<Due> {
+        private final long atMs;
+        private final PartitionLoop loop;
+        private Runnable task;
+        private boolean cancelled;
+
+        private Due(long atMs, Runnable task, PartitionLoop loop) {
+            this.atMs = atMs;
+            this.task = task;
+            this.loop = loop;
+        }
+
+        @Override
+        public void cancel() {
+            if (!cancelled && task != null) {
+                cancelled = true;
+                task = null;
+                loop.cancelled++;
+            }
+        }
+
+        private Runnable takeTask() {
+            Runnable taken = task;
+            task = null;
+            return taken;
+        }
+
+        @Override
+        public int compareTo(Due other) {
+            return Long.compare(atMs, other.atMs);
+        }
+    }
+
+    private final int index;
+    private final int loops;
+    private final MonoClock clock;
+    private final PartitionPorts ports;
+    private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
+    private final Map<PartitionId, PartitionHost> hosts = new HashMap<>();
+    /** Partitions that were removed from this broker, until their logs are gone. */
+    private final Set<PartitionHost> leaving = new LinkedHashSet<>();
+
+    private final PriorityQueue<Due> timers = new PriorityQueue<>();
+    private final Set<Turn> staged = new LinkedHashSet<>();
+    private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> dueSyncs = new ArrayDeque<>();
+    private final Executor syncs = dueSyncs::add;
+    private final Map<Long, Watcher> watchers = new HashMap<>();
+    private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
+    private final Tally tally = new Tally();
+    /** What was counted for each topic that has, or lately had, a partition on this loop. */
+    private final Map<String, Tally> topicTallies = new HashMap<>();
+
+    private final PartitionLines lines = new PartitionLines();
+    private Partitions partitions;
+    private LoopFetchers fetchers;
+    private volatile TransactionLinks transactions;
+    private volatile Waker waker = new ByHand();
+    private volatile Thread thread;
+    private long nextToken;
+    /** Number of cancelled timers in the queue. */
+    private int cancelled;
+
+    /** The time of the slow writes that the partitions have not been told about yet. */
+    private long stoodMs;
+
+    private MonoTime now;
+
+    /** Creates loop number {@code index} of {@code loops}. */
+    public PartitionLoop(int index, int loops, MonoClock clock, PartitionPorts ports) {
+        this.index = index;
+        this.loops = loops;
+        this.clock = clock;
+        this.ports = ports;
+        this.now = clock.now();
+    }
+
+    /** Must be called before the first turn. */
+    public void wire(Partitions all, LoopFetchers fetcherSide) {
+        this.partitions = all;
+        this.fetchers = fetcherSide;
+    }
+
+    /** Must be called before a partition with transactions receives metadata. May be called on any thread. */
+    public void transactions(TransactionLinks links) {
+        this.transactions = links;
+    }
+
+    @Override
+    public TransactionLinks transactions() {
+        return transactions;
+    }
+
+    public void waker(Waker host) {
+        this.waker = host;
+    }
+
+    public int index() {
+        return index;
+    }
+
+    /** Runs {@code task} on this loop, in the order of the calls. May be called on any thread. */
+    @Override
+    public void post(Runnable task) {
+        posted.add(task);
+        waker.wake();
+    }
+
+    /** Runs {@code task} now if the caller is on this loop, else posts it. May be called on any thread. */
+    public void execute(Runnable task) {
+        if (waker.inLoop()) {
+            task.run();
+        } else {
+            post(task);
+        }
+    }
+
+    /** The time of the current turn. */
+    @Override
+    public MonoTime now() {
+        return now;
+    }
+
+    /** Reads the clock for work that the host starts between two turns, such as a request that it has just read. */
+    @Override
+    public MonoTime refreshTime() {
+        thread = Thread.currentThread();
+        now = clock.now();
+        return now;
+    }
+
+    @Override
+    public PartitionPorts ports() {
+        return ports;
+    }
+
+    @Override
+    public Executor syncs() {
+        return syncs;
+    }
+
+    @Override
+    public void wroteSlowly(long tookMs) {
+        if (stoodMs == 0) {
+            post(this::reportSlowWrites);
+        }
+        stoodMs += tookMs;
+    }
+
+    private void reportSlowWrites() {
+        long totalMs = stoodMs;
+        stoodMs = 0;
+        List.copyOf(hosts.values()).forEach(host -> host.loopStood(totalMs));
+    }
+
+    @Override
+    public Fetchers fetchers() {
+        return fetchers;
+    }
+
+    /** What this loop has counted. */
+    @Override
+    public Tally tally() {
+        return tally;
+    }
+
+    @Override
+    public Tally tally(String topic) {
+        return topicTallies.computeIfAbsent(topic, name -> new Tally());
+    }
+
+    /**
+     * Returns copies of what this loop has counted for each topic. Forgets topics without a partition, here or in
+     * {@code elsewhere}: a counter must not go back because one of several partitions leaves the broker. Called on this
+     * loop only.
+     */
+    public Map<String, Tally> topicTallies(Set<String> elsewhere) {
+        Set<String> hosted =
+                hosts.values().stream().map(host -> host.name().topic()).collect(Collectors.toSet());
+        topicTallies.keySet().removeIf(topic -> !hosted.contains(topic) && !elsewhere.contains(topic));
+        Map<String, Tally> copies = new HashMap<>();
+        topicTallies.forEach((topic, counts) -> copies.put(topic, counts.copy()));
+        return copies;
+    }
+
+    /** Returns the thread that last ran this loop; null before the first turn. */
+    public Thread thread() {
+        return thread;
+    }
+
+    @Override
+    public void log(LogName partition, String text) {
+        lines.write(now, partition, text);
+    }
+
+    PartitionLines lines() {
+        return lines;
+    }
+
+    /** What the follower partitions of this loop have fetched, by leader. */
+    public List<FetchedFrom> fetchedFrom() {
+        return fetchers.fetchedFrom();
+    }
+
+    /**
+     * Returns an identifier for a waiting request or reader. It is unique in this process, and {@code token % loops} is
+     * the number of its loop.
+     */
+    @Override
+    public long nextToken() {
+        return nextToken++ * loops + index;
+    }
+
+    /** The partition with that id; null if it is not on this loop. */
+    public PartitionHost host(PartitionId id) {
+        return hosts.get(id);
+    }
+
+    public Collection<PartitionHost> hosts() {
+        return hosts.values();
+    }
+
+    /** Hosts a partition whose log was recovered at start. */
+    public void recovered(
+            PartitionId id, LogName name, TopicSettings settings, ReplicaSettings replicaSettings, OpenedLog opened) {
+        add(PartitionHost.recovered(id, name, this, settings, replicaSettings, opened));
+    }
+
+    /** Hosts a partition that is new on this broker. All its work waits until its log has been created. */
+    public PartitionHost create(PartitionId id, LogName name, TopicSettings settings, ReplicaSettings replicaSettings) {
+        return add(PartitionHost.create(id, name, this, settings, replicaSettings));
+    }
+
+    private PartitionHost add(PartitionHost host) {
+        hosts.put(host.id(), host);
+        return host;
+    }
+
+    /**
+     * Removes a partition that was deleted or moved away. Its id is free at once, however long the removal takes. If
+     * the partition moves back, a successor takes the id, and creates its log when the name of the old one is free.
+     */
+    public void remove(PartitionHost host, Removal removal) {
+        hosts.remove(host.id(), host);
+        leaving.add(host);
+        host.remove(removal, () -> leaving.remove(host));
+    }
+
+    /** Partitions whose ids are free, but whose logs have not been removed yet. */
+    public List<PartitionHost> leaving() {
+        return List.copyOf(leaving);
+    }
+
+    @Override
+    public void beginAnew(Turn partition) {
+        post(() -> hosts.values().stream()
+                .filter(host -> host.turn() == partition && !host.failed())
+                .findFirst()
+                .ifPresent(host -> {
+                    remove(host, Removal.DAMAGED);
+                    add(host.anew());
+                }));
+    }
+
+    @Override
+    public Timer at(long atMs, Runnable task) {
+        if (cancelled > MAX_CANCELLED && cancelled > timers.size() / 2) {
+            // Clients choose the deadlines. These can be far off, and most timers are cancelled long before.
+            timers.removeIf(timer -> timer.cancelled);
+            cancelled = 0;
+        }
+        Due timer = new Due(atMs, task, this);
+        timers.add(timer);
+        return timer;
+    }
+
+    /** Number of timers in the queue, including cancelled ones. */
+    public int timers() {
+        return timers.size();
+    }
+
+    /** Number of registered readers of this loop; they may watch partitions of any loop. */
+    public int watchers() {
+        return watchers.size();
+    }
+
+    /** Runs {@code task} when everything that this turn has staged is written. */
+    public void atTurnEnd(Runnable task) {
+        turnEnd.add(task);
+    }
+
+    @Override
+    public void stagedIn(Turn partition) {
+        staged.add(partition);
+    }
+
+    @Override
+    public void awaitsFeed(Turn partition) {
+        awaitingFeed.add(partition);
+    }
+
+    /** Registers a reader of this loop and returns its token. */
+    public long watch(Watcher watcher) {
+        long token = nextToken();
+        watchers.put(token, watcher);
+        return token;
+    }
+
+    public void unwatch(long token) {
+        watchers.remove(token);
+    }
+
+    /** Notifies readers, each on its own loop. */
+    @Override
+    public void notifyWatchers(long[] tokens, PartitionId id, boolean data) {
+        for (long token : tokens) {
+            PartitionLoop home = partitions.loop((int) (token % loops));
+            if (home == this) {
+                tell(token, id, data);
+            } else {
+                home.post(() -> home.tell(token, id, data));
+            }
+        }
+    }
+
+    private void tell(long token, PartitionId id, boolean data) {
+        Watcher watcher = watchers.get(token);
+        if (watcher != null) {
+            watcher.changed(id, data);
+        }
+    }
+
+    /**
+     * Called when this broker has applied the metadata log up to {@code imageIndex}: ISR changes that were accepted at
+     * or below that index may take effect.
+     */
+    void feedReached(long imageIndex) {
+        for (Turn partition : List.copyOf(awaitingFeed)) {
+            if (!partition.feedReached(imageIndex)) {
+                awaitingFeed.remove(partition);
+            }
+        }
+    }
+
+    @Override
+    public void runOnce(MonoTime time) {
+        thread = Thread.currentThread();
+        now = time;
+        runPosted();
+        runTimers();
+        do {
+            writeStaged();
+            runTurnEnd();
+        } while (!staged.isEmpty());
+        while (!dueSyncs.isEmpty()) {
+            ports.syncs().execute(dueSyncs.remove());
+        }
+        fetchers.endOfTurn(now);
+        if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty() || !dueSyncs.isEmpty()) {
+            waker.wake();
+        }
+    }
+
+    private void runPosted() {
+        for (int i = 0; i < POSTED_PER_TURN; i++) {
+            Runnable task = posted.poll();
+            if (task == null) {
+                return;
+            }
+            guarded(task);
+        }
+    }
+
+    private void runTimers() {
+        while (!timers.isEmpty() && (timers.peek().cancelled || timers.peek().atMs <= now.ms())) {
+            Due timer = timers.poll();
+            if (timer.cancelled) {
+                cancelled--;
+            } else {
+                guarded(timer.takeTask());
+            }
+        }
+    }
+
+    private void writeStaged() {
+        List<Turn> toWrite = new ArrayList<>(staged);
+        staged.clear();
+        for (Turn partition : toWrite) {
+            partition.writeStaged();
+        }
+    }
+
+    private void runTurnEnd() {
+        for (int i = turnEnd.size(); i > 0; i--) {
+            guarded(turnEnd.poll());
+        }
+    }
+
+    /** Logs what {@code task} throws: a bug in one request must not stop the other partitions of the loop. */
+    private static void guarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.error("a task of an event loop failed", e);
+        }
+    }
+
+    @Override
+    public MonoTime nextDeadline() {
+        while (!timers.isEmpty() && timers.peek().cancelled) {
+            timers.poll();
+            cancelled--;
+        }
+        long next = timers.isEmpty() ? Long.MAX_VALUE : timers.peek().atMs;
+        next = Math.min(next, fetchers.nextDeadlineMs());
+        return next == Long.MAX_VALUE ? null : new MonoTime(next);
+    }
+}

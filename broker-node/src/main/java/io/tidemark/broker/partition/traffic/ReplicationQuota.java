@@ -1,0 +1,57 @@
+package io.tidemark.broker.partition.traffic;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the rate of throttled replication (R4.23). All loops of a broker share one quota. At most one second of unused
+ * rate is saved up. A single transfer may exceed what is left; the next one then waits until the excess is paid off by
+ * time. May be called on any thread.
+ */
+public final class ReplicationQuota {
+    /** The rate of a quota that limits nothing. */
+    public static final long UNLIMITED = Long.MAX_VALUE;
+
+    private static final long NANOS_PER_MS = 1_000_000;
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
+    /** The longest time before a throttled replica tries again, because the rate may have changed. */
+    private static final long LONGEST_WAIT_MS = 500;
+
+    private static final double LONGEST_DEBT_NANOS = 3_600e9;
+
+    private volatile long bytesPerSecond = UNLIMITED;
+    /**
+     * The time at which everything transferred so far is paid off, monotonic nanoseconds. Transfers are allowed from
+     * then on.
+     */
+    private final AtomicLong paidUntil = new AtomicLong(Long.MIN_VALUE);
+
+    /** @param bytesPerSecond zero or more; a changed rate cancels what is still to be paid off */
+    public void rate(long bytesPerSecond) {
+        if (this.bytesPerSecond != bytesPerSecond) {
+            this.bytesPerSecond = bytesPerSecond;
+            paidUntil.set(Long.MIN_VALUE);
+        }
+    }
+
+    /** True if another transfer may start now; {@code nowMs} is monotonic. */
+    public boolean open(long nowMs) {
+        return bytesPerSecond == UNLIMITED || bytesPerSecond > 0 && paidUntil.get() <= nowMs * NANOS_PER_MS;
+    }
+
+    /** When to try again after a refusal: after {@code nowMs}, and soon enough to notice a changed rate. */
+    public long askAgainMs(long nowMs) {
+        long paidMs = paidUntil.get() / NANOS_PER_MS + 1;
+        return Math.min(Math.max(paidMs, nowMs + 1), nowMs + LONGEST_WAIT_MS);
+    }
+
+    /** Charges a transfer of {@code bytes} to the quota. */
+    public void moved(long bytes, long nowMs) {
+        long rate = bytesPerSecond;
+        if (rate == UNLIMITED || rate == 0) {
+            return;
+        }
+        long cost = (long) Math.min(LONGEST_DEBT_NANOS, (double) bytes / rate * NANOS_PER_SECOND);
+        long kept = nowMs * NANOS_PER_MS - NANOS_PER_SECOND;
+        paidUntil.updateAndGet(until -> Math.max(until, kept) + cost);
+    }
+}

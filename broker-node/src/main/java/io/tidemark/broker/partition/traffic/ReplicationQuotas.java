@@ -1,0 +1,36 @@
+package io.tidemark.broker.partition.traffic;
+
+import io.tidemark.model.metadata.BrokerKeys;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ThrottledReplicas;
+
+/**
+ * The two quotas of a broker for throttled replication: for what it sends as a leader, and for what it fetches as a
+ * follower.
+ */
+public final class ReplicationQuotas {
+    private final ReplicationQuota leader = new ReplicationQuota();
+    private final ReplicationQuota follower = new ReplicationQuota();
+
+    public ReplicationQuota leader() {
+        return leader;
+    }
+
+    public ReplicationQuota follower() {
+        return follower;
+    }
+
+    /**
+     * Takes the rates configured for this broker, or else the default of the cluster. Without either, there is no
+     * limit.
+     */
+    public void configure(ClusterImage image, int brokerId) {
+        leader.rate(rate(image, brokerId, ThrottledReplicas.LEADER_RATE_KEY));
+        follower.rate(rate(image, brokerId, ThrottledReplicas.FOLLOWER_RATE_KEY));
+    }
+
+    private static long rate(ClusterImage image, int brokerId, String key) {
+        String value = BrokerKeys.value(image, brokerId, key);
+        return value == null ? ReplicationQuota.UNLIMITED : Long.parseLong(value);
+    }
+}

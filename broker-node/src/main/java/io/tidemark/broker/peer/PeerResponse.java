@@ -1,9 +1,0 @@
-package io.tidemark.broker.peer;
-
-import io.tidemark.broker.net.Frame;
-import org.apache.kafka.common.requests.AbstractResponse;
-
-/** A response of another broker. The records in a Fetch response are slices of its frame. */
-public interface PeerResponse extends Frame {
-    AbstractResponse body();
-}

@@ -1,0 +1,49 @@
+package io.tidemark.broker.security.access;
+
+import io.tidemark.model.metadata.TopicState;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Answers what the client of one request may do. The methods whose names begin with "may" are for resources that the
+ * client has asked for: the audit log records their answers. Those that begin with "has" are for filters and for
+ * alternatives, where a refusal is no attempt of the client. No method throws: a failed authorizer refuses.
+ */
+public interface Rights {
+    /** The rights of every client of a broker without an authorizer. */
+    Rights ALL = new FixedRights(true);
+
+    Rights NONE = new FixedRights(false);
+
+    /** The {@link #version} of an authorizer whose answers may change at any time. */
+    long UNVERSIONED = -1;
+
+    /** May be called on any thread. */
+    boolean may(AclOperation operation, ResourceType type, String name);
+
+    /** May be called on any thread. */
+    boolean has(AclOperation operation, ResourceType type, String name);
+
+    boolean mayOnCluster(AclOperation operation);
+
+    boolean hasOnCluster(AclOperation operation);
+
+    /** Remembers a permission for the connection (U3.3). Called on the connection's loop only. */
+    boolean mayRead(TopicState topic);
+
+    /** Remembers a permission for the connection (U3.3). Called on the connection's loop only. */
+    boolean mayWrite(TopicState topic);
+
+    /**
+     * Completes with true if the client may write to at least one topic, on any thread. Fails if too many such
+     * questions wait. Called on the thread of the handler only.
+     */
+    CompletableFuture<Boolean> mayWriteAnyTopic();
+
+    /** Returns a number that changes whenever an answer may have changed, or {@link #UNVERSIONED}. */
+    long version();
+
+    /** False if this broker has no authorizer, so that every answer is true. */
+    boolean limited();
+}

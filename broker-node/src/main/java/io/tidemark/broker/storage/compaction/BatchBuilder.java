@@ -1,0 +1,152 @@
+package io.tidemark.broker.storage.compaction;
+
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.RecordCursor;
+import io.tidemark.model.Check;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+
+/** Builds one batch after the other from records of other batches, with their offsets and timestamps. Not thread-safe. */
+public final class BatchBuilder {
+    /** Length, attributes, timestamp and offset take at most this many bytes before the content of a record. */
+    static final int RECORD_OVERHEAD = 5 + 1 + 10 + 5;
+
+    static final int LOG_APPEND_TIME = 0x08;
+
+    private ByteBuffer buffer = ByteBuffer.allocate(1024);
+    private long base;
+    private long baseTimestamp;
+    private long maxTimestamp;
+    private int count;
+
+    BatchBuilder() {}
+
+    /** G1.24: returns the part of a batch from {@code offset} on, as a batch of its own. Any thread may call this. */
+    public static ByteBuffer rest(ByteBuffer batch, long offset) throws IOException {
+        return part(batch, offset, BatchHeader.read(batch, batch.position()).nextOffset());
+    }
+
+    /** Returns a batch without records for the offsets up to {@code end}, exclusive. Any thread may call this. */
+    public static ByteBuffer empty(long offset, long end, int epoch) throws IOException {
+        BatchBuilder builder = new BatchBuilder();
+        builder.begin(offset);
+        return builder.build(end, epoch, 0);
+    }
+
+    /** Like {@link #rest}, but the part ends at {@code end}, exclusive (G3.5). */
+    public static ByteBuffer part(ByteBuffer batch, long offset, long end) throws IOException {
+        ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate());
+        BatchHeader header = BatchHeader.read(copy, 0);
+        RecordCursor record = new RecordCursor();
+        Check.that(record.open(header, copy, 0), "a batch that compaction has split can be unpacked");
+        BatchBuilder builder = new BatchBuilder();
+        builder.begin(offset);
+        while (record.next()) {
+            if (record.offset() >= offset && record.offset() < end) {
+                builder.add(record);
+            }
+        }
+        return builder.buildAs(header, end);
+    }
+
+    void begin(long baseOffset) {
+        base = baseOffset;
+        baseTimestamp = -1;
+        maxTimestamp = -1;
+        count = 0;
+        buffer.clear().position(BatchHeader.SIZE);
+    }
+
+    long base() {
+        return base;
+    }
+
+    int count() {
+        return count;
+    }
+
+    /** The bytes of the batch so far, before compression. */
+    int size() {
+        return buffer.position();
+    }
+
+    void add(RecordCursor record) {
+        if (count++ == 0) {
+            baseTimestamp = record.timestamp();
+        }
+        maxTimestamp = Math.max(maxTimestamp, record.timestamp());
+        int needed = RECORD_OVERHEAD + record.contentLength();
+        if (buffer.remaining() < needed) {
+            buffer = ByteBuffer.allocate(2 * buffer.position() + needed).put(buffer.flip());
+        }
+        long timeDelta = record.timestamp() - baseTimestamp;
+        int offsetDelta = Math.toIntExact(record.offset() - base);
+        ByteUtils.writeVarint(
+                1 + ByteUtils.sizeOfVarlong(timeDelta) + ByteUtils.sizeOfVarint(offsetDelta) + record.contentLength(),
+                buffer);
+        buffer.put((byte) 0);
+        ByteUtils.writeVarlong(timeDelta, buffer);
+        ByteUtils.writeVarint(offsetDelta, buffer);
+        buffer.put(record.bytes(), record.contentAt(), record.contentLength());
+    }
+
+    /** Returns a batch without a producer that ends at {@code end}, exclusive. It is valid until {@link #begin}. */
+    ByteBuffer build(long end, int epoch, int codec) throws IOException {
+        return build(
+                end, epoch, codec, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH, RecordBatch.NO_SEQUENCE);
+    }
+
+    /** Returns a batch with the last offset, the producer and the attributes of the original. */
+    ByteBuffer buildAs(BatchHeader original) throws IOException {
+        return buildAs(original, original.nextOffset());
+    }
+
+    private ByteBuffer buildAs(BatchHeader original, long end) throws IOException {
+        // The producer of an empty batch expires by this timestamp.
+        if (count == 0 || (original.attributes() & LOG_APPEND_TIME) != 0) {
+            maxTimestamp = original.maxTimestamp();
+        }
+        return build(
+                end,
+                original.leaderEpoch(),
+                original.attributes(),
+                original.producerId(),
+                original.producerEpoch(),
+                original.hasProducerId() ? original.sequenceAt(base) : original.baseSequence());
+    }
+
+    private ByteBuffer build(long end, int epoch, int wanted, long producerId, short producerEpoch, int sequence)
+            throws IOException {
+        short attributes = (short) (count == 0 ? wanted & ~RecordCursor.CODEC_BITS : wanted);
+        ByteBuffer batch = ((attributes & RecordCursor.CODEC_BITS) == 0 ? buffer : packed(attributes)).flip();
+        new BatchHeader(
+                        base,
+                        batch.limit(),
+                        epoch,
+                        RecordBatch.MAGIC_VALUE_V2,
+                        0,
+                        attributes,
+                        Math.toIntExact(end - 1 - base),
+                        baseTimestamp,
+                        maxTimestamp,
+                        producerId,
+                        producerEpoch,
+                        sequence,
+                        count)
+                .seal(batch);
+        return batch;
+    }
+
+    private ByteBuffer packed(int attributes) throws IOException {
+        ByteBufferOutputStream packed = new ByteBufferOutputStream(size());
+        packed.position(BatchHeader.SIZE);
+        try (OutputStream out = RecordCursor.codec(attributes).wrapForOutput(packed, RecordBatch.MAGIC_VALUE_V2)) {
+            out.write(buffer.array(), BatchHeader.SIZE, size() - BatchHeader.SIZE);
+        }
+        return packed.buffer();
+    }
+}

@@ -1,0 +1,302 @@
+package io.tidemark.broker.storage.compaction;
+
+import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.BatchReader;
+import io.tidemark.broker.storage.log.NewSegment;
+import io.tidemark.broker.storage.log.ProducerStates;
+import io.tidemark.broker.storage.log.SealedLog;
+import io.tidemark.broker.storage.log.SealedSegment;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * Compacts one log once, in slices. All methods block; one thread at a time.
+ *
+ * <pre>
+ *   MARKING  --dirty part read, or table full-----&gt; PROBING the first segment
+ *   PROBING  --no record falls out----------------&gt; PROBING the next segment; the file stays (G1.44)
+ *   PROBING  --a record falls out-----------------&gt; WRITING this segment, behind the one before if both fit in a file
+ *   WRITING  --end of the segment-----------------&gt; PROBING the next segment
+ *   PROBING  --no segment is left-----------------&gt; DONE
+ * </pre>
+ *
+ * Small neighbours are written without a probe, to put them together. A segment with known damage is left alone.
+ */
+public final class Round implements AutoCloseable {
+    private static final int SMALL_BYTES = 4 << 20;
+
+    private enum Phase {
+        MARKING,
+        PROBING,
+        WRITING,
+        DONE
+    }
+
+    private final SealedLog log;
+    private final List<SealedSegment> segments;
+    private final DiskRoom room;
+    private final KeyTable keys;
+    private final Sieve sieve;
+    private Phase phase = Phase.MARKING;
+    private boolean merges = true;
+    private int current;
+
+    /** Reads the current segment; null between two segments. */
+    private BatchReader reader;
+
+    /** The file that is being written, and its writer; both null if there is none. */
+    private NewSegment out;
+
+    private Gatherer gatherer;
+
+    /** The size that the file may reach, by the room on the disk when it was begun. */
+    private long spareBytes;
+
+    private long ioBytes;
+    private long freedBytes;
+
+    /**
+     * @param backlog of that log, with dirty bytes
+     * @param tableBytes most memory for keys
+     * @param secrets must be unpredictable for clients
+     */
+    public Round(SealedLog log, Backlog backlog, DiskRoom room, long tableBytes, RandomGenerator secrets)
+            throws IOException {
+        this.log = log;
+        this.segments = log.segments().subList(0, backlog.segments());
+        this.room = room;
+        while (segment().end() <= log.firstDirty()) {
+            current++;
+        }
+        this.keys =
+                new KeyTable(tableBytes, Math.max(log.firstDirty(), segment().base()), secrets);
+        Optional<ProducerStates> producers = log.producersBefore(segment());
+        if (producers.isEmpty()) {
+            current = 0;
+        }
+        this.sieve = new Sieve(
+                log,
+                keys,
+                producers.orElseGet(ProducerStates::new),
+                segments.get(segments.size() - 1).end());
+    }
+
+    /** G1.44: pass false before the first {@link #work} if each new segment must replace exactly one. */
+    public void mergeSegments(boolean allowed) {
+        merges = allowed;
+    }
+
+    /**
+     * Reads and writes about {@code sliceBytes}, or less if a new segment is ready.
+     *
+     * @return a finished segment, which the caller swaps in or discards before the next call; else null
+     */
+    public NewSegment work(int sliceBytes) throws IOException {
+        long until = ioBytes + sliceBytes;
+        NewSegment finished = null;
+        while (finished == null && phase != Phase.DONE && ioBytes < until) {
+            switch (phase) {
+                case MARKING -> mark();
+                case PROBING -> finished = probe();
+                default -> finished = write();
+            }
+        }
+        return finished;
+    }
+
+    private void mark() throws IOException {
+        BatchHeader batch = segment().damaged() ? null : nextBatch();
+        if (batch == null) {
+            moveTo(current + 1, Phase.MARKING);
+        }
+        if (batch == null ? current == segments.size() : !sieve.mark(batch, reader)) {
+            sieve.marked();
+            moveTo(0, Phase.PROBING);
+        }
+    }
+
+    private NewSegment probe() throws IOException {
+        if (!isSwept(current)) {
+            phase = Phase.DONE;
+            return finish();
+        }
+        if (reader == null
+                && isSmall(current)
+                && (out != null && fits() || isSmall(current + 1) && expireTogether(current + 1))) {
+            phase = Phase.WRITING;
+            return null;
+        }
+        BatchHeader batch = segment().damaged() ? null : nextBatch();
+        if (batch == null) {
+            NewSegment before = finish();
+            moveTo(current + 1, Phase.PROBING);
+            return before;
+        }
+        if (sieve.removesFrom(batch, reader)) {
+            moveTo(current, Phase.WRITING);
+        }
+        return null;
+    }
+
+    private NewSegment write() throws IOException {
+        if (reader == null) {
+            if (out != null && !fits()) {
+                return finish();
+            }
+            begin(segment());
+        }
+        BatchHeader batch = nextBatch();
+        if (batch == null) {
+            moveTo(current + 1, Phase.PROBING);
+        } else {
+            int before = out.size();
+            sieve.sweep(batch, reader, gatherer);
+            ioBytes += out.size() - before;
+            if (gatherer.size() > spareBytes) {
+                throw new IOException(
+                        "the disk has no room for a new segment besides half of its reserve (log.dir.reserve.bytes); free some space");
+            }
+        }
+        return null;
+    }
+
+    private void begin(SealedSegment original) throws IOException {
+        if (out == null) {
+            spareBytes = room.spareBytes();
+            out = log.rewrite(original);
+            gatherer = new Gatherer(out, original.base(), log.settings().maxMessageBytes());
+        }
+        out.replaces(original);
+        freedBytes += original.size();
+    }
+
+    /** Ends the file that is being written before the current segment; returns null if there is none. */
+    private NewSegment finish() throws IOException {
+        NewSegment finished = out;
+        if (finished != null) {
+            gatherer.coverTo(segments.get(current - 1).end());
+            finished.finish();
+            freedBytes -= finished.size();
+            out = null;
+            gatherer = null;
+        }
+        return finished;
+    }
+
+    private boolean isSwept(int number) {
+        return number < segments.size() && segments.get(number).base() < sieve.end();
+    }
+
+    private boolean isSmall(int number) {
+        return merges
+                && isSwept(number)
+                && !segments.get(number).damaged()
+                && segments.get(number).size()
+                        <= Math.min(SMALL_BYTES, log.settings().segments().bytes() / 4);
+    }
+
+    /** True if the current segment may go into the file that is being written. */
+    private boolean fits() throws IOException {
+        return merges
+                && gatherer.size() + segment().size()
+                        <= Math.min(log.settings().segments().bytes(), spareBytes)
+                && expireTogether(current);
+    }
+
+    /** Retention deletes whole segments: old records that joined newer ones in every round would never expire. */
+    private boolean expireTogether(int later) throws IOException {
+        long retentionMs = log.settings().retention().ms();
+        long spanMs =
+                Math.max(1, Math.min(retentionMs, log.settings().segments().ms()));
+        return retentionMs < 0
+                || segments.get(later - 1).agesFromMs() / spanMs
+                        == segments.get(later).agesFromMs() / spanMs;
+    }
+
+    private SealedSegment segment() {
+        return segments.get(current);
+    }
+
+    private BatchHeader nextBatch() throws IOException {
+        if (reader == null) {
+            sieve.enter(segment());
+            reader = log.read(segment());
+        }
+        BatchHeader batch = reader.next();
+        ioBytes += batch == null ? 0 : batch.sizeInBytes();
+        return batch;
+    }
+
+    private void moveTo(int segment, Phase next) throws IOException {
+        BatchReader open = reader;
+        reader = null;
+        current = segment;
+        phase = next;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    public boolean done() {
+        return phase == Phase.DONE;
+    }
+
+    /** The offset below which this round removes records; final once a segment has been returned, or the round is done. */
+    public long end() {
+        return sieve.end();
+    }
+
+    /** The offset at or above which the log must end to be complete with the segments of this round (G1.37). */
+    public long completeFrom() {
+        return sieve.completeFrom();
+    }
+
+    /** The bytes read and written so far. */
+    long ioBytes() {
+        return ioBytes;
+    }
+
+    /** The offset of the batch that is read next; -1 between two segments. */
+    long readsAt() {
+        return reader == null ? -1 : reader.nextOffset();
+    }
+
+    CompactionStatus.Running progress() {
+        long first = segments.get(0).base();
+        long at = reader != null
+                ? reader.nextOffset()
+                : current < segments.size() ? segment().base() : end();
+        return new CompactionStatus.Running(phase == Phase.MARKING, (int)
+                Math.min(100, 100.0 * (at - first) / Math.max(1, end() - first)));
+    }
+
+    /** Describes the round once it is done. */
+    CompactionStatus.Done summary(long atMs, long tookMs) {
+        long before = segments.stream()
+                .filter(segment -> segment.base() < end())
+                .mapToLong(SealedSegment::size)
+                .sum();
+        return new CompactionStatus.Done(
+                atMs,
+                tookMs,
+                segments.get(0).base(),
+                end(),
+                before,
+                before - freedBytes,
+                sieve.keyless(),
+                keys.utilization());
+    }
+
+    /** Ends the round, and deletes the file that it was writing. */
+    @Override
+    public void close() throws IOException {
+        moveTo(current, Phase.DONE);
+        if (out != null) {
+            out.discard();
+            out = null;
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.tidemark.broker.storage.disk;
+
+import com.sun.nio.file.ExtendedOpenOption;
+import io.tidemark.broker.storage.io.ReadOnlyFile;
+import io.tidemark.broker.storage.io.UnreadableException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** Reads a file from the device, past the page cache. The kernel accepts whole blocks only. One thread at a time. */
+final class DirectFile extends ReadOnlyFile {
+    private static final int READ_BYTES = 256 << 10;
+
+    private final Path path;
+    private final FileChannel channel;
+    private final int block;
+    private final ByteBuffer blocks;
+
+    private DirectFile(Path path, FileChannel channel, int block) {
+        this.path = path;
+        this.channel = channel;
+        this.block = block;
+        this.blocks =
+                ByteBuffer.allocateDirect(Math.max(READ_BYTES, block) + block).alignedSlice(block);
+    }
+
+    /** Throws UnsupportedOperationException or FileSystemException if the file system cannot do this. */
+    static DirectFile open(Path path) throws IOException {
+        int block = Math.toIntExact(Files.getFileStore(path).getBlockSize());
+        return new DirectFile(path, FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT), block);
+    }
+
+    @Override
+    public int read(ByteBuffer target, long position) throws IOException {
+        int total = 0;
+        while (target.hasRemaining()) {
+            long at = position + total;
+            int skipped = (int) (at % block);
+            long wanted = Math.min(blocks.capacity(), (long) skipped + target.remaining());
+            blocks.clear().limit((int) Math.min(blocks.capacity(), (wanted + block - 1) / block * block));
+            int count = readBlocks(at - skipped);
+            if (count <= skipped) {
+                break;
+            }
+            blocks.flip().position(skipped);
+            blocks.limit(Math.min(blocks.limit(), skipped + target.remaining()));
+            total += blocks.remaining();
+            target.put(blocks);
+        }
+        return total;
+    }
+
+    private int readBlocks(long position) throws IOException {
+        try {
+            return channel.read(blocks, position);
+        } catch (ClosedChannelException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new UnreadableException(path, e);
+        }
+    }
+
+    @Override
+    public long size() throws IOException {
+        return channel.size();
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

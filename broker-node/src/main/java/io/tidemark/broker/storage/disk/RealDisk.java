@@ -1,0 +1,294 @@
+package io.tidemark.broker.storage.disk;
+
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.LostWritesException;
+import io.tidemark.broker.storage.io.UnreadableException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Reads and writes files of the operating system. Threads that use it must not be interrupted: the JDK would close the
+ * file's channel for all of them.
+ */
+public final class RealDisk implements Disk {
+    /** The duration of larger writes and syncs says more about their size than about the disk. */
+    private static final int SMALL_BYTES = 1 << 20;
+
+    private final Set<StandardOpenOption> access;
+    private final LongConsumer wrote;
+    private final LongConsumer synced;
+
+    public RealDisk() {
+        this(ms -> {}, ms -> {});
+    }
+
+    /** The two listeners receive the duration of each small write and sync in milliseconds, on any thread. */
+    public RealDisk(LongConsumer wrote, LongConsumer synced) {
+        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), wrote, synced);
+    }
+
+    private RealDisk(Set<StandardOpenOption> access, LongConsumer wrote, LongConsumer synced) {
+        this.access = access;
+        this.wrote = wrote;
+        this.synced = synced;
+    }
+
+    /** For tools that only read: files can then belong to another user, or to a read-only copy. */
+    public static RealDisk readOnly() {
+        return new RealDisk(Set.of(StandardOpenOption.READ), ms -> {}, ms -> {});
+    }
+
+    @Override
+    public File open(Path path) throws IOException {
+        return new ChannelFile(path, FileChannel.open(path, access));
+    }
+
+    @Override
+    public File openPastCache(Path path) throws IOException {
+        try {
+            return DirectFile.open(path);
+        } catch (UnsupportedOperationException | FileSystemException e) {
+            // Not every file system can do this. A missing file is reported by the next line.
+            return open(path);
+        }
+    }
+
+    @Override
+    public File create(Path path) throws IOException {
+        return new ChannelFile(
+                path,
+                FileChannel.open(
+                        path,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING));
+    }
+
+    @Override
+    public boolean exists(Path path) {
+        return Files.exists(path);
+    }
+
+    @Override
+    public long size(Path path) throws IOException {
+        return Files.size(path);
+    }
+
+    @Override
+    public List<String> list(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.map(entry -> entry.getFileName().toString()).toList();
+        }
+    }
+
+    @Override
+    public void createDirectory(Path directory) throws IOException {
+        Path existing = directory.toAbsolutePath();
+        while (!Files.exists(existing)) {
+            existing = existing.getParent();
+        }
+        Files.createDirectories(directory);
+        for (Path made = directory.toAbsolutePath(); !made.equals(existing); made = made.getParent()) {
+            syncDirectory(made.getParent());
+        }
+    }
+
+    @Override
+    public void addDirectory(Path directory) throws IOException {
+        Files.createDirectory(directory);
+    }
+
+    @Override
+    public byte[] read(Path path) throws IOException {
+        return Files.readAllBytes(path);
+    }
+
+    @Override
+    public void replace(Path path, byte[] content) throws IOException {
+        put(path, content);
+        syncDirectory(path.toAbsolutePath().getParent());
+    }
+
+    @Override
+    public void put(Path path, byte[] content) throws IOException {
+        Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
+        try (FileChannel channel = FileChannel.open(
+                temporary, StandardOpenOption.WRITE, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            ByteBuffer bytes = ByteBuffer.wrap(content);
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+            channel.force(true);
+        }
+        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Override
+    public void link(Path from, Path to) throws IOException {
+        try {
+            Files.createLink(to, from);
+        } catch (UnsupportedOperationException | FileSystemException e) {
+            // Not every file system has hard links. The copy reports any other fault.
+            copy(from, 0, to);
+        }
+    }
+
+    @Override
+    public void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        syncDirectory(to.toAbsolutePath().getParent());
+    }
+
+    @Override
+    public void delete(Path path) throws IOException {
+        try {
+            Files.walkFileTree(path, new SimpleFileVisitor<>() {
+                @Override
+                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                    Files.deleteIfExists(file);
+                    return FileVisitResult.CONTINUE;
+                }
+
+                @Override
+                public FileVisitResult postVisitDirectory(Path directory, IOException failure) throws IOException {
+                    if (failure != null) {
+                        throw failure;
+                    }
+                    Files.deleteIfExists(directory);
+                    return FileVisitResult.CONTINUE;
+                }
+            });
+        } catch (NoSuchFileException e) {
+            // The path is missing, which is the requested outcome.
+            return;
+        }
+    }
+
+    @Override
+    public void syncDirectory(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    private static void report(LongConsumer listener, long bytes, long startNanos) {
+        if (bytes <= SMALL_BYTES) {
+            listener.accept(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        }
+    }
+
+    /** An open file. All writes come from one thread; reads and syncs may come from others. */
+    private final class ChannelFile implements File {
+        private final Path path;
+        private final FileChannel channel;
+        /**
+         * Position of the channel after the last write, -1 if unknown. Most writes continue there, which saves a seek.
+         */
+        private long next = -1;
+
+        private final AtomicLong unsyncedBytes = new AtomicLong();
+
+        ChannelFile(Path path, FileChannel channel) {
+            this.path = path;
+            this.channel = channel;
+        }
+
+        @Override
+        public int read(ByteBuffer target, long position) throws IOException {
+            int total = 0;
+            while (target.hasRemaining()) {
+                int count = readOnce(target, position + total);
+                if (count < 0) {
+                    break;
+                }
+                total += count;
+            }
+            return total;
+        }
+
+        private int readOnce(ByteBuffer target, long position) throws IOException {
+            try {
+                return channel.read(target, position);
+            } catch (ClosedChannelException e) {
+                throw e;
+            } catch (IOException e) {
+                throw new UnreadableException(path, e);
+            }
+        }
+
+        @Override
+        public void write(ByteBuffer[] sources, long position) throws IOException {
+            long startNanos = System.nanoTime();
+            if (position != next) {
+                channel.position(position);
+            }
+            next = -1;
+            long size = 0;
+            int first = 0;
+            while (first < sources.length) {
+                if (sources[first].hasRemaining()) {
+                    size += channel.write(sources, first, sources.length - first);
+                } else {
+                    first++;
+                }
+            }
+            next = position + size;
+            unsyncedBytes.addAndGet(size);
+            report(wrote, size, startNanos);
+        }
+
+        @Override
+        public void sync() throws IOException {
+            try {
+                long startNanos = System.nanoTime();
+                long bytes = unsyncedBytes.getAndSet(0);
+                channel.force(false);
+                report(synced, bytes, startNanos);
+            } catch (ClosedChannelException e) {
+                throw e;
+            } catch (IOException e) {
+                throw new LostWritesException(path, e);
+            }
+        }
+
+        @Override
+        public void truncate(long size) throws IOException {
+            channel.truncate(size);
+            next = -1;
+        }
+
+        @Override
+        public long size() throws IOException {
+            return channel.size();
+        }
+
+        @Override
+        public Optional<FileChannel> channel() {
+            return Optional.of(channel);
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.model.Check;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A region of a segment file with whole batches. It keeps the file open until it is released. It starts with one
+ * reference, which belongs to the reader. If a truncation shortens the file below the end of the slice, copies fail
+ * with an IOException. A slice for a consumer may have holes where it leaves out empty batches.
+ */
+public final class FileSlice {
+    /** Positions of the file that a slice leaves out; {@code end} is exclusive. */
+    record Hole(int start, int end) {}
+
+    private final Segment segment;
+    private final Disk.File file;
+    private final long position;
+    private final int length;
+    private final List<Hole> holes;
+    private final AtomicInteger references = new AtomicInteger(1);
+
+    private FileSlice(Segment segment, Disk.File file, long position, int length, List<Hole> holes) {
+        this.segment = segment;
+        this.file = file;
+        this.position = position;
+        this.length = length;
+        this.holes = holes;
+    }
+
+    static FileSlice of(Segment segment, BatchRegion region) throws IOException {
+        int length = region.end() - region.start();
+        for (int i = 0; i < region.holes().size(); i++) {
+            length -= region.holes().get(i).end() - region.holes().get(i).start();
+        }
+        Check.that(segment.retain(), "the segment of a slice is in use");
+        return new FileSlice(segment, segment.file(), region.start(), length, region.holes());
+    }
+
+    /** Exchanges the caller's reference for slices without holes, which have the same bytes. */
+    public List<FileSlice> split() {
+        if (holes.isEmpty()) {
+            return List.of(this);
+        }
+        List<FileSlice> parts = new ArrayList<>(holes.size() + 1);
+        long from = position;
+        int left = length;
+        for (Hole hole : holes) {
+            FileSlice part = part(from, (int) (hole.start() - from));
+            parts.add(part);
+            left -= part.length;
+            from = hole.end();
+        }
+        parts.add(part(from, left));
+        release();
+        return parts;
+    }
+
+    private FileSlice part(long from, int bytes) {
+        Check.that(segment.retain(), "the segment of a slice is in use");
+        return new FileSlice(segment, file, from, bytes, List.of());
+    }
+
+    /** The position of the first byte in the file. */
+    public long position() {
+        return position;
+    }
+
+    /** The number of bytes without those of the holes, more than 0. */
+    public int length() {
+        return length;
+    }
+
+    /** The channel to send the bytes from, valid until the release; empty on a simulated disk. */
+    public Optional<FileChannel> channel() {
+        return file.channel();
+    }
+
+    public FileSlice retain() {
+        Check.that(references.getAndIncrement() > 0, "a slice is retained before it is released");
+        return this;
+    }
+
+    /** Returns true if this was the last reference. Throws UncheckedIOException if closing the file fails. */
+    public boolean release() {
+        int left = references.decrementAndGet();
+        Check.that(left >= 0, "a slice is released once per reference");
+        if (left > 0) {
+            return false;
+        }
+        try {
+            segment.release();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return true;
+    }
+
+    /** Copies all bytes to {@code target}, which must have room for {@link #length} bytes. */
+    public void copyTo(ByteBuffer target) throws IOException {
+        int end = target.position() + length;
+        long from = position;
+        for (Hole hole : holes) {
+            copy(from, (int) (hole.start() - from), target);
+            from = hole.end();
+        }
+        copy(from, end - target.position(), target);
+    }
+
+    private void copy(long from, int bytes, ByteBuffer target) throws IOException {
+        ByteBuffer window = target.duplicate().limit(target.position() + bytes);
+        if (file.read(window, from) != bytes) {
+            throw new IOException("segment " + segment.path() + " ends inside a slice");
+        }
+        target.position(window.position());
+    }
+
+    /** Sends bytes starting at {@code from} (0 .. length). Returns how many the target accepted, possibly none. */
+    public long transferTo(long from, WritableByteChannel target) throws IOException {
+        Check.that(holes.isEmpty(), "a slice is split before it is sent");
+        Optional<FileChannel> channel = file.channel();
+        if (channel.isPresent()) {
+            return channel.get().transferTo(position + from, length - from, target);
+        }
+        ByteBuffer copy = ByteBuffer.allocate((int) (length - from));
+        file.read(copy, position + from);
+        return target.write(copy.flip());
+    }
+}

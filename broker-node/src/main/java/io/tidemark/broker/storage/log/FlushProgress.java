@@ -1,0 +1,142 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.model.Check;
+import io.tidemark.model.PartitionId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Keeps the offset up to which a log is durable, and what the next flush must sync. One flush at a time. */
+final class FlushProgress {
+    private final PartitionId id;
+    private final SegmentList segments;
+    private final OffsetIndex index;
+    private volatile long recoveryPoint;
+    private boolean underWay;
+    /**
+     * True if a file was created or replaced since the directory was last synced; a run before this one may have left
+     * such a file.
+     */
+    private boolean directoryDirty = true;
+
+    private long unsyncedBytes;
+    private long unindexedBytes;
+    /** Offset of the newest producer snapshot inside the active segment, or the segment's base offset. */
+    private long lastSnapshot;
+
+    FlushProgress(PartitionId id, SegmentList segments, OffsetIndex index, long recoveryPoint) {
+        this.id = id;
+        this.segments = segments;
+        this.index = index;
+        this.recoveryPoint = recoveryPoint;
+        this.lastSnapshot = segments.active().base();
+    }
+
+    /**
+     * See {@link SegmentLog#recoveryPoint}. May be called on any thread; only the log's writer calls the other methods.
+     */
+    long recoveryPoint() {
+        return recoveryPoint;
+    }
+
+    /** True from {@link #take} to {@link #completed}. */
+    boolean underWay() {
+        return underWay;
+    }
+
+    /** See {@link SegmentLog#needsFlush}; {@code end} is the current one of the log. */
+    boolean due(LogSettings.Flush limits, long end, AbortedTransactions aborted) {
+        return !underWay
+                && (unsyncedBytes >= limits.bytes()
+                        || end - recoveryPoint >= limits.records()
+                        || aborted.needsStoring());
+    }
+
+    /** See {@link SegmentLog#flushTask}; the offsets and the transactions are the current ones of the log. */
+    FlushTask take(long end, long logStart, LogTransactions transactions, LogSettings settings) {
+        Check.that(!underWay, "one flush of a log at a time");
+        underWay = true;
+        List<Segment> dirty = new ArrayList<>();
+        if (recoveryPoint < end) {
+            for (Segment segment : segments.from(recoveryPoint)) {
+                segment.retain();
+                dirty.add(segment);
+            }
+        }
+        FlushTask.IndexPart part = null;
+        if (unindexedBytes >= settings.disk().flush().bytes()
+                || transactions.aborted().needsStoring()) {
+            Segment active = segments.active();
+            part = new FlushTask.IndexPart(
+                    id,
+                    index,
+                    active.base(),
+                    active.index.takeUnstored(active.size, settings.index().storedBytes()),
+                    transactions.aborted().unstored(),
+                    transactions.hasDoubts(logStart)
+                            ? null
+                            : transactions.producers().copy(),
+                    active.base() + 1,
+                    lastSnapshot);
+            lastSnapshot = end;
+            unindexedBytes = 0;
+        }
+        FlushTask task = new FlushTask(dirty, segments, directoryDirty, end, part);
+        directoryDirty = false;
+        unsyncedBytes = 0;
+        return task;
+    }
+
+    /** See {@link SegmentLog#completed}. */
+    void completed(FlushTask task, AbortedTransactions aborted) throws IOException {
+        Check.that(underWay, "a flush was taken before it is completed");
+        underWay = false;
+        task.release();
+        if (task.succeeded()) {
+            synced(task.end());
+            if (task.includesIndex()) {
+                aborted.stored(task.end());
+            }
+        } else {
+            directoryDirty |= task.includesDirectory();
+        }
+    }
+
+    /** Called after {@code bytes} bytes were appended. */
+    void wrote(int bytes) {
+        unsyncedBytes += bytes;
+        unindexedBytes += bytes;
+    }
+
+    /** True if the directory has changed since it was last synced. */
+    boolean directoryDirty() {
+        return directoryDirty;
+    }
+
+    /** Called after a file was created or replaced in the directory. */
+    void directoryChanged() {
+        directoryDirty = true;
+    }
+
+    /** Called when everything below {@code end} is durable. */
+    void synced(long end) {
+        recoveryPoint = Math.max(recoveryPoint, end);
+    }
+
+    /** Called before the log is cut at {@code end}. */
+    void lower(long end) {
+        recoveryPoint = Math.min(recoveryPoint, end);
+    }
+
+    /** Called when another segment becomes the active one, or when the snapshots inside it were deleted. */
+    void snapshotAt(long offset) {
+        lastSnapshot = offset;
+    }
+
+    /** Called after the log was emptied, durably, and restarts at {@code offset}. */
+    void restartAt(long offset) {
+        recoveryPoint = offset;
+        lastSnapshot = offset;
+    }
+}

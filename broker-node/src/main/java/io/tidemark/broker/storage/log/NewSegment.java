@@ -1,0 +1,137 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.SegmentSummary;
+import io.tidemark.model.Check;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Writes the file that is to replace some sealed segments, under a name that recovery deletes (G1.52). It ends with
+ * {@link #finish} and a {@link SegmentSwap}, or with {@link #discard}. All methods block; one thread at a time.
+ */
+public final class NewSegment {
+    static final String SUFFIX = ".cleaned";
+
+    /** G1.57: one sync of a whole segment would make all other syncs of the disk wait. */
+    private static final int SYNC_BYTES = 16 << 20;
+
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    final Path path;
+    final long base;
+    final int generation;
+    final List<Segment> originals = new ArrayList<>();
+    final MemoryIndex index = new MemoryIndex();
+    /** Damage that a repair has left as it is. */
+    final List<Gap> gaps = new ArrayList<>();
+
+    private final Disk disk;
+    private final Disk.File file;
+    private final int indexSpacing;
+    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    private int size;
+    private int written;
+    private int synced;
+    private long end;
+    private long originalsEnd;
+    private long originalsMs = -1;
+    private long maxTimestamp = -1;
+    private int lastEpoch = -1;
+
+    /** @param infix distinguishes the files of a round and a repair of the same segment */
+    NewSegment(SegmentList files, String infix, long base, int indexSpacing, int generation) throws IOException {
+        this.disk = files.disk();
+        this.path = files.directory().resolve(Segment.fileName(base) + infix + SUFFIX);
+        this.base = base;
+        this.end = base;
+        this.originalsEnd = base;
+        this.indexSpacing = indexSpacing;
+        this.generation = generation;
+        this.file = disk.create(path);
+    }
+
+    /** Adds the next of the segments that this one replaces. */
+    public void replaces(SealedSegment original) throws IOException {
+        Check.that(original.base() == originalsEnd, "replaced segments are neighbours", original.base(), originalsEnd);
+        originals.add(original.segment);
+        originalsEnd = original.end();
+        originalsMs = Math.max(originalsMs, original.agesFromMs());
+    }
+
+    /** Appends the batch that {@code bytes} has at the index {@code at}. */
+    public void append(ByteBuffer bytes, int at) throws IOException {
+        BatchHeader header = BatchHeader.read(bytes, at);
+        Check.that(
+                header.isPlausible() && header.baseOffset() == end,
+                "a batch begins where the one before ends (G1.20)",
+                header.baseOffset(),
+                end);
+        index.offer(end, size, maxTimestamp, indexSpacing);
+        maxTimestamp = Math.max(maxTimestamp, header.newestRecordMs());
+        end = header.nextOffset();
+        lastEpoch = header.leaderEpoch();
+        size = Math.addExact(size, header.sizeInBytes());
+        ByteBuffer batch = bytes.slice(at, header.sizeInBytes());
+        if (batch.remaining() <= buffer.remaining()) {
+            buffer.put(batch);
+            return;
+        }
+        write(buffer.flip(), batch);
+        if (written - synced >= SYNC_BYTES) {
+            file.sync();
+            synced = written;
+        }
+    }
+
+    /** Copies damaged bytes, which stand for the offsets from the present end up to that of the gap. */
+    void appendDamage(Disk.File source, int from, Gap gap) throws IOException {
+        int start = size;
+        write(buffer.flip());
+        for (int at = from; at < gap.end(); at += BUFFER_BYTES) {
+            size += source.read(buffer.limit(Math.min(BUFFER_BYTES, gap.end() - at)), at);
+            write(buffer.flip());
+        }
+        gaps.add(gap.rest(end, start, size));
+        end = gap.offsets().to();
+    }
+
+    /** The leader epoch of the last batch; -1 before the first. */
+    public int lastEpoch() {
+        return lastEpoch;
+    }
+
+    private void write(ByteBuffer... rest) throws IOException {
+        file.write(rest, written);
+        written = size;
+        buffer.clear();
+    }
+
+    /** In bytes. */
+    public int size() {
+        return size;
+    }
+
+    /** Syncs and closes the file. */
+    public void finish() throws IOException {
+        Check.that(end == originalsEnd, "a new segment has all offsets of its originals (G1.20)", end, originalsEnd);
+        write(buffer.flip());
+        file.sync();
+        file.close();
+    }
+
+    /** Deletes the file, unless a swap has taken it. */
+    public void discard() throws IOException {
+        file.close();
+        disk.delete(path);
+    }
+
+    /** A segment without records keeps the age of its originals, so that it does not hold back retention. */
+    SegmentSummary summary() {
+        return new SegmentSummary(
+                size, end, maxTimestamp, lastEpoch, maxTimestamp < 0 ? originalsMs : -1, gaps.isEmpty() ? -1 : 0);
+    }
+}

@@ -1,0 +1,118 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.model.EpochHistory;
+import io.tidemark.model.OffsetRange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads the files of one partition directory for tools. The log need not be open, and a broker may be writing to it
+ * meanwhile. Changes nothing. All methods block; one thread at a time.
+ */
+public final class PartitionFiles implements AutoCloseable {
+    /**
+     * Bytes that are no whole batch: from {@code from} to {@code to} (exclusive) in the file {@code segment}. These
+     * offsets cannot be read.
+     */
+    public record Damage(Path segment, int from, int to, OffsetRange offsets) {}
+
+    private final Disk disk;
+    private final Path directory;
+    private final SegmentList segments;
+
+    private PartitionFiles(Disk disk, Path directory, SegmentList segments) {
+        this.disk = disk;
+        this.directory = directory;
+        this.segments = segments;
+    }
+
+    /** Finds the segments, each with its present size: what a broker appends later is not read. */
+    public static PartitionFiles open(Disk disk, Path directory) throws IOException {
+        return new PartitionFiles(disk, directory, SegmentList.load(disk, directory));
+    }
+
+    /** True if the directory has at least one segment file. */
+    public static boolean isPartition(Disk disk, Path directory) throws IOException {
+        return disk.list(directory).stream().anyMatch(name -> Segment.baseOf(name) >= 0);
+    }
+
+    public Disk disk() {
+        return disk;
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    public int segmentCount() {
+        return segments.all().size();
+    }
+
+    public long sizeInBytes() {
+        return segments.all().stream().mapToLong(segment -> segment.size).sum();
+    }
+
+    /** The epochs of {@code leader-epoch-checkpoint}; empty if the file is missing or malformed. */
+    public Optional<EpochHistory> epochs() throws IOException {
+        return new EpochCheckpoint(disk, directory).read();
+    }
+
+    /** The offset below which compaction may have removed records; 0 if the log was never compacted. */
+    public long compactedTo() throws IOException {
+        return Completeness.storedIn(disk, directory);
+    }
+
+    /** Reads the headers of the batches that end above {@code from}. */
+    public BatchCursor batches(long from) {
+        return new BatchCursor(segments, from);
+    }
+
+    /**
+     * Reads every byte and returns all damage, which {@link #batches} then skips. A partial batch at the end of the last segment is no damage: the next
+     * start of the broker cuts it off, or the broker is writing it.
+     */
+    public List<Damage> damage() throws IOException {
+        EpochHistory epochs = epochs().orElse(EpochHistory.EMPTY);
+        List<Damage> damage = new ArrayList<>();
+        for (Segment segment : segments.all()) {
+            boolean last = segment == segments.active();
+            List<Gap> gaps = new ArrayList<>();
+            for (Gap gap : GapSearch.of(
+                    segment.file(), segment.base(), segment.size, segments.endOf(segment, Long.MAX_VALUE), epochs)) {
+                OffsetRange offsets = last && gap.end() == segment.size ? damagedAtEnd(segment, gap) : gap.offsets();
+                if (offsets != null) {
+                    gaps.add(new Gap(offsets, gap.start(), gap.end(), gap.afterMs(), gap.beforeMs()));
+                    damage.add(new Damage(segment.path(), gap.start(), gap.end(), offsets));
+                }
+            }
+            segment.gaps(gaps);
+        }
+        return damage;
+    }
+
+    /** Returns the offsets of a damaged last batch of the log; null if the log ends there, or in a partial batch. */
+    private static OffsetRange damagedAtEnd(Segment segment, Gap gap) throws IOException {
+        int left = segment.size - gap.start();
+        if (left < BatchHeader.SIZE) {
+            return null;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(BatchHeader.SIZE);
+        segment.file().read(bytes, gap.start());
+        BatchHeader header = BatchHeader.read(bytes, 0);
+        long from = gap.offsets().from();
+        if (header.isPlausible() && header.sizeInBytes() > left) {
+            return null;
+        }
+        return new OffsetRange(from, header.isPlausible() ? Math.max(from + 1, header.nextOffset()) : from + 1);
+    }
+
+    @Override
+    public void close() throws IOException {
+        segments.close();
+    }
+}

@@ -1,0 +1,152 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.model.EpochHistory;
+import io.tidemark.model.PartitionId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The sealed segments of a log that are committed and synced, as they were at one moment (G1.2). It is taken on the
+ * partition loop and then used by one other thread, while the log goes on.
+ */
+public final class SealedLog {
+    /** The reason why the segments end where they do. */
+    public enum Limit {
+        ACTIVE_SEGMENT,
+        HIGH_WATERMARK,
+        OPEN_TRANSACTION,
+        NOT_SYNCED,
+        INCOMPLETE_COPY
+    }
+
+    /** The number of truncations that the log had had. */
+    final int generation;
+
+    final int repairs;
+
+    private final PartitionId id;
+    private final SegmentList files;
+    private final OffsetIndex index;
+    private final LogSettings settings;
+    private final EpochHistory epochs;
+    private final List<SealedSegment> segments = new ArrayList<>();
+    private final Set<Long> producers = new HashSet<>();
+    private final AbortedTransactions aborted;
+    private final long decidedTo;
+    private final long firstDirty;
+    private final long logBytes;
+    private Limit limit = Limit.ACTIVE_SEGMENT;
+    private long limitOffset;
+
+    /** @param undecided the first offset of the oldest transaction whose outcome is not known for certain */
+    SealedLog(SegmentLog log, OffsetIndex index, int generation, long highWatermark, long undecided) {
+        this.id = log.id();
+        this.files = log.segments();
+        this.index = index;
+        this.generation = generation;
+        this.repairs = log.cleaned().repairs();
+        this.settings = log.settings();
+        this.epochs = log.epochs();
+        this.firstDirty = log.cleaned().firstDirty();
+        this.aborted = log.transactions().aborted().copy();
+        this.decidedTo = Math.min(highWatermark, log.logEndOffset());
+        this.logBytes = log.sizeInBytes();
+        limitOffset = files.active().base();
+        lower(highWatermark, Limit.HIGH_WATERMARK);
+        lower(undecided, Limit.OPEN_TRANSACTION);
+        lower(log.recoveryPoint(), Limit.NOT_SYNCED);
+        if (log.logEndOffset() < log.cleaned().completeFrom()) {
+            lower(0, Limit.INCOMPLETE_COPY);
+        }
+        for (Segment segment : files.all()) {
+            long end = files.endOf(segment, Long.MAX_VALUE);
+            if (end <= limitOffset) {
+                segments.add(new SealedSegment(id, index, segment, end));
+            }
+        }
+        log.producers().forEach((producer, state) -> producers.add(producer));
+    }
+
+    private void lower(long offset, Limit reason) {
+        if (offset < limitOffset) {
+            limitOffset = offset;
+            limit = reason;
+        }
+    }
+
+    /** In the order of their offsets, from the first of the log on; may be empty. */
+    public List<SealedSegment> segments() {
+        return Collections.unmodifiableList(segments);
+    }
+
+    public Limit limit() {
+        return limit;
+    }
+
+    public LogSettings settings() {
+        return settings;
+    }
+
+    /** The offset at which the last round of compaction ended. */
+    public long firstDirty() {
+        return firstDirty;
+    }
+
+    /** The size of the whole log, with the segments that are not among these. */
+    public long logBytes() {
+        return logBytes;
+    }
+
+    /** Blocking: the aborted transactions that begin below {@code to} and end at or above {@code from}. */
+    public List<AbortedTransaction> aborted(long from, long to) throws IOException {
+        return aborted.between(from, to);
+    }
+
+    /** Every transaction with a batch in the segments that compaction gets has its marker below this offset. */
+    public long decidedTo() {
+        return decidedTo;
+    }
+
+    /** True if the producer had not expired. */
+    public boolean knowsProducer(long producerId) {
+        return producers.contains(producerId);
+    }
+
+    /** Blocking: the producers as they were at the base of a segment; empty if the index does not have them. */
+    public Optional<ProducerStates> producersBefore(SealedSegment segment) throws IOException {
+        return index.newestSnapshot(id, segment.base())
+                .filter(snapshot -> snapshot.offset() == segment.base())
+                .flatMap(snapshot -> ProducerStates.fromBytes(snapshot.states()));
+    }
+
+    /** Throws LogChangedException if the segment was deleted meanwhile. The caller closes the reader. */
+    public BatchReader read(SealedSegment segment) throws IOException {
+        return new BatchReader(segment, epochs, false);
+    }
+
+    /** Like {@link #read}, but reads from the device and leaves the page cache as it is. */
+    public BatchReader readPastCache(SealedSegment segment) throws IOException {
+        return new BatchReader(segment, epochs, true);
+    }
+
+    public EpochHistory epochs() {
+        return epochs;
+    }
+
+    /** Blocking: begins the file that is to replace {@code first}, and perhaps the segments behind it. */
+    public NewSegment rewrite(SealedSegment first) throws IOException {
+        return new NewSegment(files, "", first.base(), settings.index().storedBytes(), generation);
+    }
+
+    /** Blocking: begins the file that is to replace a damaged segment. */
+    public NewSegment repair(SealedSegment damaged) throws IOException {
+        return new NewSegment(files, ".repair", damaged.base(), settings.index().storedBytes(), generation);
+    }
+}

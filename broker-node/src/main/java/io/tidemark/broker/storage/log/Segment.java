@@ -1,0 +1,168 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.IndexEntry;
+import io.tidemark.broker.storage.io.LogChangedException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * One segment file of a log, named after its base offset. The file is opened at first use. It is closed when the log
+ * and all {@link FileSlice}s have released it, and stays readable until then even if it was deleted. The fields belong
+ * to the log's writer, except the file, the reference count and the known damage.
+ */
+public final class Segment {
+    public static final String SUFFIX = ".log";
+
+    private final Disk disk;
+    private final Path path;
+    private final long base;
+    private final AtomicInteger references = new AtomicInteger(1);
+    private Disk.File file;
+
+    /** Bytes written. */
+    int size;
+    /** Largest record timestamp, ms; -1 if there is none, or if it is unknown because the segment is cold. */
+    long maxTimestamp = -1;
+    /** Largest timestamp of the first batch, ms; -1 if none. */
+    long firstTimestamp = -1;
+    /**
+     * The time from which the age of a sealed segment counts, ms: its largest timestamp or, if its records have none,
+     * the clock when it was found sealed (G2.1). -1 if unknown.
+     */
+    long agesFromMs = -1;
+    /** Bytes of the log before this segment. Only the difference of two segments has a meaning. */
+    long bytesBefore;
+    /** Null if the segment is cold. */
+    MemoryIndex index;
+
+    /** True once the stored index may describe another file with the same base offset. */
+    volatile boolean replaced;
+    /** See {@code SegmentSummary.checkedMs}; -1 if only the index knows. */
+    volatile long checkedMs = -1;
+
+    /** Known damage, in order. */
+    private volatile List<Gap> gaps = List.of();
+    /** Runs when the last reference was released; null for nothing. */
+    private volatile Runnable afterLast;
+
+    Segment(Disk disk, Path directory, long base, int size) {
+        this.disk = disk;
+        this.base = base;
+        this.path = directory.resolve(fileName(base));
+        this.size = size;
+    }
+
+    /** Creates an empty segment and replaces the file if there is one. */
+    static Segment create(Disk disk, Path directory, long base) throws IOException {
+        Segment segment = new Segment(disk, directory, base, 0);
+        segment.index = new MemoryIndex();
+        segment.file = disk.create(segment.path);
+        return segment;
+    }
+
+    public static String fileName(long base) {
+        String digits = Long.toString(base);
+        return "0".repeat(20 - digits.length()) + digits + SUFFIX;
+    }
+
+    /** The base offset in the name of a segment file; -1 if the name is another one. */
+    public static long baseOf(String fileName) {
+        return fileName.matches("\\d{20}\\.log") ? Long.parseLong(fileName.substring(0, 20)) : -1;
+    }
+
+    /** Returns a copy for the same file with its own index, for scans that must not change this segment. */
+    Segment withIndex(List<IndexEntry> entries) {
+        Segment copy = new Segment(disk, path.getParent(), base, size);
+        copy.index = new MemoryIndex();
+        copy.index.addStored(entries);
+        copy.gaps = gaps;
+        return copy;
+    }
+
+    long base() {
+        return base;
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /** Opens the file if necessary. The caller holds a reference. */
+    synchronized Disk.File file() throws IOException {
+        if (file == null) {
+            file = disk.open(path);
+        }
+        return file;
+    }
+
+    /** Opens the file once more, to read from the device. Throws LogChangedException if it has left the log. */
+    Disk.File pastCache() throws IOException {
+        try {
+            Disk.File direct = disk.openPastCache(path);
+            if (!replaced) {
+                return direct;
+            }
+            direct.close();
+            throw new LogChangedException(path);
+        } catch (NoSuchFileException e) {
+            throw new LogChangedException(path);
+        }
+    }
+
+    /** May be called on any thread. */
+    List<Gap> gaps() {
+        return gaps;
+    }
+
+    void gaps(List<Gap> found) {
+        gaps = List.copyOf(found);
+    }
+
+    /** Forgets damage at or behind {@code position}, where the file was cut. */
+    void gapsEndBefore(int position) {
+        if (!gaps.isEmpty()) {
+            gaps = gaps.stream().filter(gap -> gap.start() < position).toList();
+        }
+    }
+
+    /** The caller holds a reference. */
+    BatchScanner scanner(int from, int readAhead, long checkedAbove) throws IOException {
+        return new BatchScanner(file(), from, size, readAhead, checkedAbove, gaps);
+    }
+
+    /** Adds a reference. Returns false if the last one was released already. */
+    boolean retain() {
+        int now = references.get();
+        while (now > 0) {
+            if (references.compareAndSet(now, now + 1)) {
+                return true;
+            }
+            now = references.get();
+        }
+        return false;
+    }
+
+    void release() throws IOException {
+        if (references.decrementAndGet() == 0) {
+            synchronized (this) {
+                if (file != null) {
+                    file.close();
+                    file = null;
+                }
+            }
+            if (afterLast != null) {
+                afterLast.run();
+            }
+        }
+    }
+
+    /** Releases the log's reference. {@code last} runs when no reader has the file open any more. */
+    void releaseThen(Runnable last) throws IOException {
+        afterLast = last;
+        release();
+    }
+}

@@ -1,0 +1,267 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.SegmentSummary;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The segments of one log, ordered by base offset, and their directory. Never empty once the log is open. */
+final class SegmentList {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentList.class);
+    /** Ends the name of a segment file that retention has taken out of the log and that is about to be deleted. */
+    private static final String DELETED = ".deleted";
+
+    private final Disk disk;
+    private final Path directory;
+    /**
+     * Concurrent, because a loop reads the size of a log for metrics while another thread rolls, cuts or deletes segments.
+     */
+    private final NavigableMap<Long, Segment> byBase;
+
+    /** Segments that start below this offset have no memory index. */
+    private long indexedFrom;
+
+    /** True while the names of the log's directory and of its first segment may not be durable. */
+    private volatile boolean directoryIsNews = true;
+
+    SegmentList(Disk disk, Path directory) {
+        this(disk, directory, new ConcurrentSkipListMap<>());
+    }
+
+    /** @param byBase an empty map; a test passes one that counts how often segments are looked up */
+    SegmentList(Disk disk, Path directory, NavigableMap<Long, Segment> byBase) {
+        this.disk = disk;
+        this.directory = directory;
+        this.byBase = byBase;
+    }
+
+    /** Finishes the deletions and swaps that an earlier run has begun, and then finds the segments. */
+    static SegmentList recover(Disk disk, Path directory) throws IOException {
+        List<String> names = disk.list(directory);
+        for (String name : names) {
+            if (name.endsWith(Segment.SUFFIX + DELETED)) {
+                disk.delete(directory.resolve(name));
+            }
+        }
+        SegmentSwap.recover(disk, directory, names);
+        return load(disk, directory);
+    }
+
+    /** Finds the segments in the directory, and changes nothing. */
+    static SegmentList load(Disk disk, Path directory) throws IOException {
+        SegmentList segments = new SegmentList(disk, directory);
+        for (String name : disk.list(directory)) {
+            long base = Segment.baseOf(name);
+            if (base >= 0) {
+                int size = Math.toIntExact(disk.size(directory.resolve(name)));
+                segments.byBase.put(base, new Segment(disk, directory, base, size));
+            } else if (SegmentSwap.isDecided(name)) {
+                throw new IOException(directory + " is in the middle of a compaction (" + name
+                        + "): try again if its broker runs, or else start the broker");
+            }
+        }
+        segments.measure();
+        segments.indexedFrom = segments.isEmpty() ? 0 : segments.active().base();
+        return segments;
+    }
+
+    /** Adds up the sizes of the segments. Called again after the size of a sealed segment has changed. */
+    void measure() {
+        long bytes = 0;
+        for (Segment segment : byBase.values()) {
+            segment.bytesBefore = bytes;
+            bytes += segment.size;
+        }
+    }
+
+    Disk disk() {
+        return disk;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    boolean isEmpty() {
+        return byBase.isEmpty();
+    }
+
+    Collection<Segment> all() {
+        return byBase.values();
+    }
+
+    Collection<Segment> newestFirst() {
+        return byBase.descendingMap().values();
+    }
+
+    /** The segment before the active one; null if there is none. */
+    Segment newestSealed() {
+        Map.Entry<Long, Segment> entry = byBase.lowerEntry(byBase.lastKey());
+        return entry == null ? null : entry.getValue();
+    }
+
+    Segment first() {
+        return byBase.firstEntry().getValue();
+    }
+
+    Segment active() {
+        return byBase.lastEntry().getValue();
+    }
+
+    /** The segment that contains {@code offset} or would contain it; the first segment if the offset is below it. */
+    Segment holding(long offset) {
+        var entry = byBase.floorEntry(offset);
+        return entry == null ? first() : entry.getValue();
+    }
+
+    /** The segment that contains {@code offset} and all later ones. */
+    Collection<Segment> from(long offset) {
+        return byBase.tailMap(holding(offset).base(), true).values();
+    }
+
+    /** The end offset of {@code segment}, exclusive. */
+    long endOf(Segment segment, long logEnd) {
+        Long next = byBase.higherKey(segment.base());
+        return next == null ? logEnd : next;
+    }
+
+    /** The number of bytes between {@code position} in this segment and the end of the log. */
+    long bytesBehind(Segment segment, int position) {
+        Segment active = active();
+        return active.bytesBefore + active.size - segment.bytesBefore - position;
+    }
+
+    /** The size of all segments together. May be called on any thread. */
+    long sizeInBytes() {
+        Map.Entry<Long, Segment> first = byBase.firstEntry();
+        Map.Entry<Long, Segment> last = byBase.lastEntry();
+        return first == null || last == null
+                ? 0
+                : last.getValue().bytesBefore + last.getValue().size - first.getValue().bytesBefore;
+    }
+
+    /**
+     * Drops the memory indexes of segments that more than {@code hotBytes} follow. Looks at those only that it drops,
+     * and at one more, so that a roll costs the same with any number of segments (G2.8).
+     */
+    void dropIndexes(long hotBytes) {
+        Map.Entry<Long, Segment> oldest = byBase.ceilingEntry(indexedFrom);
+        while (bytesBehind(oldest.getValue(), oldest.getValue().size) > hotBytes) {
+            oldest.getValue().index = null;
+            oldest = byBase.higherEntry(oldest.getKey());
+        }
+        indexedFrom = oldest.getKey();
+    }
+
+    /** Adds an empty segment. Its name is durable after the next sync of the directory. */
+    Segment create(long base) throws IOException {
+        if (directoryIsNews && !byBase.isEmpty()) {
+            // Otherwise a power loss could delete the first segment and keep this one, as if the log began here.
+            syncDirectory();
+        }
+        Segment segment = Segment.create(disk, directory, base);
+        segment.bytesBefore = byBase.isEmpty() ? 0 : active().bytesBefore + active().size;
+        byBase.put(base, segment);
+        return segment;
+    }
+
+    /**
+     * Deletes the segments that start at or above {@code base}. The newest goes first, so that a crash leaves no gap.
+     */
+    void deleteFrom(long base) throws IOException {
+        while (!byBase.isEmpty() && byBase.lastKey() >= base) {
+            Segment segment = active();
+            disk.delete(segment.path());
+            byBase.remove(segment.base());
+            segment.release();
+        }
+        // The segment that is the last one now gets a memory index again.
+        indexedFrom = byBase.isEmpty() ? 0 : Math.min(indexedFrom, byBase.lastKey());
+        syncDirectory();
+    }
+
+    /**
+     * Takes the first segment out of the log, durably: a power loss can undo changes of names that are not synced, and
+     * would leave a gap if it undid this one but not the next. The file gets another name, because deleting a large
+     * file takes long: {@code beside} does that once nobody reads it any more, while the log goes on.
+     */
+    void deleteFirst(Executor beside) throws IOException {
+        Segment segment = first();
+        if (segment == newestSealed()) {
+            // The name of the other segment may be new. A power loss could keep this change and lose that name, and the
+            // empty log would begin at offset 0 again.
+            syncDirectory();
+        }
+        Path renamed = segment.path().resolveSibling(segment.path().getFileName() + DELETED);
+        if (disk.exists(renamed)) {
+            // The log was restarted at an offset that it had had before, and a reader still has the older file.
+            disk.delete(renamed);
+        }
+        // For readers that have a reference and have not opened the file yet.
+        segment.file();
+        disk.rename(segment.path(), renamed);
+        byBase.remove(segment.base());
+        segment.releaseThen(() -> deleteLater(renamed, beside));
+    }
+
+    /** Puts the file that a swap has written in the place of its originals; {@code beside} releases them. */
+    void replace(List<Segment> originals, SegmentSummary summary, List<Gap> gaps, Executor beside) {
+        Segment segment = new Segment(disk, directory, originals.get(0).base(), summary.size());
+        segment.maxTimestamp = summary.maxTimestamp();
+        segment.agesFromMs = summary.agesFromMs();
+        segment.gaps(gaps);
+        byBase.put(segment.base(), segment);
+        originals.stream().skip(1).forEach(original -> byBase.remove(original.base()));
+        measure();
+        beside.execute(() -> {
+            for (Segment original : originals) {
+                try {
+                    original.release();
+                } catch (IOException e) {
+                    LOG.warn("cannot close {}, which was replaced: {}", original.path(), e.toString());
+                }
+            }
+        });
+    }
+
+    private void deleteLater(Path file, Executor beside) {
+        try {
+            beside.execute(() -> {
+                try {
+                    disk.delete(file);
+                } catch (IOException e) {
+                    LOG.warn(
+                            "cannot delete {}, which the next start of this broker tries again: {}",
+                            file,
+                            e.toString());
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{} is deleted at the next start, because this broker shuts down", file);
+        }
+    }
+
+    void syncDirectory() throws IOException {
+        disk.syncDirectory(directory);
+        if (directoryIsNews && directory.getParent() != null) {
+            disk.syncDirectory(directory.getParent());
+        }
+        directoryIsNews = false;
+    }
+
+    void close() throws IOException {
+        for (Segment segment : byBase.values()) {
+            segment.release();
+        }
+        byBase.clear();
+    }
+}

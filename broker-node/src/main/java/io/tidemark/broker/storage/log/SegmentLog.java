@@ -1,0 +1,567 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.broker.storage.io.SegmentSummary;
+import io.tidemark.model.Check;
+import io.tidemark.model.EpochHistory;
+import io.tidemark.model.OffsetRange;
+import io.tidemark.model.PartitionId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * The log of one partition: appends batches at the end, reads at any offset, truncates, and deletes old segments.
+ * {@link LogRecovery} opens it. The work is done by {@link LogTail}, {@link LogReader}, {@link FlushProgress},
+ * {@link LogTruncation} and {@link StoredEpochs}; this class keeps the order in which they must act.
+ *
+ * <p>Called on the partition loop only, except for methods marked "Blocking" (see the package) and those that may be
+ * called on any thread. There are no locks.
+ *
+ * <p>Offsets: {@code logStart <= logEnd <= stagedEnd}. Bytes below logEnd have been written, bytes below
+ * {@code recoveryPoint <= logEnd} have been synced. After an IOException the log must not be used any more.
+ */
+public final class SegmentLog {
+    /** Passed to {@link #deleteOldSegments} instead of the time: no segment is deleted for its age. */
+    public static final long NO_CLOCK = -1;
+
+    private final PartitionId id;
+    private final OffsetIndex index;
+    private final SegmentList segments;
+    private final StoredEpochs epochs;
+    private final CheckpointGuard guard;
+    private final LogReader reader;
+    private final LogTail tail;
+    private final FlushProgress flushes;
+    private final LogTruncation truncation;
+    private final RollRule rolls;
+    private final LogRetention retention;
+    private final CleanedLog cleaned;
+    private LogSettings settings;
+    private LogTransactions transactions;
+    private volatile long logStart;
+
+    private boolean broken;
+
+    /** Called before bytes are cut off a log, so that no checkpoint refers to bytes that are gone or were replaced. */
+    @FunctionalInterface
+    public interface CheckpointGuard {
+        /**
+         * Lowers the stored recovery point to at most {@code recoveryPoint}, and the stored high watermark and log
+         * start offset to at most {@code end}. Durable on return.
+         */
+        void beforeCut(long recoveryPoint, long end) throws IOException;
+
+        /** Called when recovery is about to cut off bytes that were written, or finds that such bytes are missing. */
+        default void beforeLoss() throws IOException {}
+    }
+
+    /** The log start offset, log end offset and recovery point that recovery found. */
+    record Bounds(long logStart, long end, long recoveryPoint) {}
+
+    SegmentLog(
+            PartitionId id,
+            SegmentList segments,
+            OffsetIndex index,
+            StoredEpochs epochs,
+            CheckpointGuard guard,
+            LogSettings settings,
+            Bounds bounds,
+            Completeness completeness) {
+        this.id = id;
+        this.segments = segments;
+        this.index = index;
+        this.epochs = epochs;
+        this.guard = guard;
+        this.settings = settings;
+        this.reader = new LogReader(id, segments, index, epochs);
+        this.tail = new LogTail(bounds.end());
+        this.truncation = new LogTruncation(id, segments, index);
+        this.flushes = new FlushProgress(id, segments, index, bounds.recoveryPoint());
+        this.logStart = bounds.logStart();
+        this.rolls = new RollRule(id, segments.active());
+        this.retention = new LogRetention(this, index);
+        this.cleaned = new CleanedLog(id, segments, index, reader, flushes, completeness);
+        this.transactions = new LogTransactions(id, index, new ProducerStates());
+    }
+
+    public PartitionId id() {
+        return id;
+    }
+
+    public LogSettings settings() {
+        return settings;
+    }
+
+    public void settings(LogSettings changed) {
+        this.settings = changed;
+    }
+
+    /** The first readable offset. May be called on any thread. */
+    public long logStartOffset() {
+        return logStart;
+    }
+
+    /** The end of all batches that {@link #write} has written (R1.1). */
+    public long logEndOffset() {
+        return tail.end();
+    }
+
+    /** The offset that the next staged batch must have. */
+    public long stagedEndOffset() {
+        return tail.stagedEnd();
+    }
+
+    /**
+     * The offset below which everything is synced. With log.durability=fsync a replica acknowledges records up to here
+     * (B16). May be called on any thread.
+     */
+    public long recoveryPoint() {
+        return flushes.recoveryPoint();
+    }
+
+    /** The start offset of each leader epoch. The file has the same, except after the log start offset was raised. */
+    public EpochHistory epochs() {
+        return epochs.history();
+    }
+
+    /** The idempotent producers, including those of staged batches. */
+    public ProducerStates producers() {
+        return transactions.producers();
+    }
+
+    /** The transactions, including those of staged batches. A truncation or a rebuild replaces the object. */
+    public LogTransactions transactions() {
+        return transactions;
+    }
+
+    public CleanedLog cleaned() {
+        return cleaned;
+    }
+
+    /** Returns the segments that compaction may read and replace now (G1.2). */
+    public SealedLog sealed(long highWatermark) {
+        long undecided = Math.min(transactions.firstUnstable(highWatermark), transactions.firstInDoubt(logStart));
+        return new SealedLog(this, index, reader.generation(), highWatermark, undecided);
+    }
+
+    /** Returns the segments that may be scrubbed and repaired now. Transactions do not limit them. */
+    public SealedLog sealedForRepair(long highWatermark) {
+        return new SealedLog(this, index, reader.generation(), highWatermark, Long.MAX_VALUE);
+    }
+
+    public int segmentCount() {
+        return segments.all().size();
+    }
+
+    /** The size of all segments together. May be called on any thread. */
+    public long sizeInBytes() {
+        return segments.sizeInBytes();
+    }
+
+    // ---------------------------------------------------------------------------------------------- append
+
+    /**
+     * Stages complete v2 batches that carry their final offsets and {@code epoch}. The caller has checked their
+     * checksums and stored the epoch ({@link #persistEpochs}, R5.24), and does not change the bytes before
+     * {@link #write}. Throws Check.Violation if the batches do not continue the log.
+     */
+    public void stage(ByteBuffer batches, int epoch) {
+        Check.that(!broken, "a log whose write failed takes no more batches");
+        int latest = epochs.history().latestEpoch();
+        Check.that(epoch == latest, "staged epoch is the latest epoch", epoch, latest);
+        tail.stage(
+                batches,
+                epoch,
+                segments.active(),
+                transactions,
+                settings.index().memoryBytes());
+    }
+
+    /** Writes all staged batches with one gathering write and returns the new log end offset. */
+    public long write() throws IOException {
+        Check.that(!broken, "a log whose write failed is not written to");
+        if (tail.nothingStaged()) {
+            return tail.end();
+        }
+        broken = true;
+        int written = tail.write(segments.active());
+        broken = false;
+        flushes.wrote(written);
+        return tail.end();
+    }
+
+    /**
+     * True if {@link #roll} is due before {@code incomingBytes} more are staged (G2.2).
+     *
+     * @param incomingTimestamp the largest timestamp of the first incoming batch, ms; -1 if it has none
+     */
+    public boolean needsRoll(int incomingBytes, long incomingTimestamp) {
+        Segment active = segments.active();
+        long size = tail.sizeOf(active);
+        return size > 0
+                && (size + incomingBytes > settings.segments().bytes()
+                        || rolls.tooLate(incomingTimestamp, active, settings.segments()));
+    }
+
+    /** True if the active segment is too old by the wall clock, although no batch may come any more (G1.5). */
+    public boolean needsRollAt(long nowMs) {
+        return nowMs != NO_CLOCK && rolls.tooOld(nowMs, segments.active(), settings.segments());
+    }
+
+    /** Blocking: starts a new segment at the log end offset. No batch may be staged; a flush may be under way. */
+    public void roll() throws IOException {
+        checkNothingStaged();
+        Segment old = segments.active();
+        if (old.size == 0) {
+            return;
+        }
+        storeIndexOf(old);
+        if (transactions.store(tail.end(), logStart)) {
+            index.deleteSnapshots(id, old.base() + 1, tail.end());
+        }
+        old.agesFromMs = old.maxTimestamp;
+        segments.dropIndexes(settings.disk().hotBytes());
+        segments.create(tail.end());
+        flushes.directoryChanged();
+        flushes.snapshotAt(tail.end());
+    }
+
+    // ---------------------------------------------------------------------------------------------- read
+
+    /**
+     * Reads batches from the one that contains {@code offset} on. All of them end at or below {@code maxOffset} and the
+     * log end offset. Together they have at most {@code maxBytes}, unless {@code atLeastOneBatch} is set and the first
+     * batch is larger.
+     */
+    public ReadResult read(long offset, long maxOffset, int maxBytes, boolean atLeastOneBatch) throws IOException {
+        return read(offset, maxOffset, maxBytes, atLeastOneBatch, false);
+    }
+
+    /**
+     * @param skipEmpty true for a consumer (G1.23): a read that begins with empty batches returns {@link
+     *     ReadResult.Skipped} if other batches follow, and no slice has two empty batches in a row
+     */
+    public ReadResult read(long offset, long maxOffset, int maxBytes, boolean atLeastOneBatch, boolean skipEmpty)
+            throws IOException {
+        if (segments.isEmpty()) {
+            throw new IOException("the log is closed");
+        }
+        if (offset < logStart || offset > tail.end()) {
+            return new ReadResult.OutOfRange(logStart, tail.end());
+        }
+        long bound = Math.min(maxOffset, tail.end());
+        if (offset >= bound) {
+            return ReadResult.Empty.INSTANCE;
+        }
+        return reader.read(
+                offset,
+                bound,
+                tail.end(),
+                maxBytes,
+                atLeastOneBatch,
+                skipEmpty && offset < cleaned.completeFrom(),
+                settings.disk().hotBytes());
+    }
+
+    /** Returns a task that checks whether the batch at {@code offset} is whole. Run it on a thread that may block. */
+    public BatchCheck check(long offset) {
+        return reader.check(offset, tail.end());
+    }
+
+    /** Takes back a task that has run; {@link #damaged} then includes what it found. */
+    public void completed(BatchCheck check) {
+        reader.completed(check);
+    }
+
+    /** True if the log was cut since the task was taken, so that its file may be gone. */
+    public boolean outdated(BatchCheck check) {
+        return check.generation() != reader.generation();
+    }
+
+    /** The offsets that are known to be unreadable. Looks at every segment. */
+    public List<OffsetRange> damaged() {
+        return gaps().stream().map(Gap::offsets).toList();
+    }
+
+    /** The damage that is known, as far as it ends above the log start offset. */
+    public List<Gap> gaps() {
+        return segments.all().stream()
+                .flatMap(segment -> segment.gaps().stream())
+                .filter(gap -> gap.offsets().to() > logStart)
+                .toList();
+    }
+
+    /** Blocking: rolls and syncs as far as necessary for all known damage to be in {@link #sealed} segments. */
+    public void sealDamage() throws IOException {
+        if (!segments.active().gaps().isEmpty()) {
+            roll();
+        }
+        if (recoveryPoint() < segments.active().base()) {
+            flushNow();
+        }
+    }
+
+    /** True if a search has found that the index lacks aborted transactions (T3.17). */
+    public boolean lacksAborted() {
+        return transactions.aborted().incompleteFrom(segments.first().base());
+    }
+
+    /**
+     * Blocking: derives the transactions from the batches again: from the first segment on if {@link #lacksAborted},
+     * else from the newest snapshot on. No flush may be under way.
+     */
+    public void rebuildTransactions() throws IOException {
+        checkNothingStaged();
+        if (lacksAborted()) {
+            index.deleteSnapshots(id, segments.first().base() + 1, Long.MAX_VALUE);
+        }
+        replayTransactions(transactions.highWatermark());
+    }
+
+    // ---------------------------------------------------------------------------------------------- durability
+
+    /** True if enough was written since the last flush to take a {@link #flushTask}. */
+    public boolean needsFlush() {
+        return flushes.due(settings.disk().flush(), tail.end(), transactions.aborted());
+    }
+
+    /** Returns a task that syncs everything written so far. One at a time; no batch may be staged. */
+    public FlushTask flushTask() {
+        checkNothingStaged();
+        return flushes.take(tail.end(), logStart, transactions, settings);
+    }
+
+    /** Blocking: takes a {@link #flushTask}, runs it and completes it. */
+    public void flushNow() throws IOException {
+        FlushTask task = flushTask();
+        task.run();
+        completed(task);
+    }
+
+    /** Takes back a task, whether it has run or not. If it succeeded, {@link #recoveryPoint} rises. */
+    public void completed(FlushTask task) throws IOException {
+        flushes.completed(task, transactions.aborted());
+    }
+
+    /**
+     * Blocking: stores the history with a new epoch before the batches of that epoch are written (R5.24, R9.20).
+     * {@link #epochs} then returns it.
+     */
+    public void persistEpochs(EpochHistory changed) throws IOException {
+        if (epochs.writeAhead(changed)) {
+            // After a power loss, recovery scans only from the recovery point on and takes the epochs of older records
+            // from this file. So the file must be durable before the recovery point rises.
+            flushes.directoryChanged();
+        }
+    }
+
+    /**
+     * Blocking: syncs the log and stores its index, so that the next start need not scan it. The log cannot be used any
+     * more.
+     */
+    public void close() throws IOException {
+        checkNothingStaged();
+        Check.that(!flushes.underWay(), "a log is not closed during a flush");
+        persistEpochs(epochs.history());
+        if (flushes.recoveryPoint() < tail.end()) {
+            for (Segment segment : segments.from(flushes.recoveryPoint())) {
+                segment.file().sync();
+            }
+        }
+        if (flushes.directoryDirty()) {
+            segments.syncDirectory();
+        }
+        storeIndexOf(segments.active());
+        transactions.store(tail.end(), logStart);
+        flushes.synced(tail.end());
+        broken = true;
+        segments.close();
+    }
+
+    /** Blocking: closes the files without syncing or storing anything; used after a failure and before deletion. */
+    public void abandon() throws IOException {
+        broken = true;
+        segments.close();
+    }
+
+    private void storeIndexOf(Segment segment) throws IOException {
+        index.put(
+                id,
+                segment.base(),
+                segment.index.takeUnstored(segment.size, settings.index().storedBytes()));
+        index.putSummary(
+                id,
+                segment.base(),
+                new SegmentSummary(
+                        segment.size,
+                        tail.end(),
+                        segment.maxTimestamp,
+                        epochs.history().epochAt(tail.end() - 1)));
+    }
+
+    // ---------------------------------------------------------------------------------------------- truncation
+
+    /**
+     * Blocking: cuts the log at {@code target}, or at the start of the batch that contains it (S36), and returns the
+     * new log end offset. On return the cut is durable (B22), and so is the epoch history without the epochs that start
+     * at or above the cut (R6.22). The history is shortened even if no batch is cut off. No flush may be under way.
+     * A compacted log is cut further, to an offset at which it is complete, and starts over if it has none (G1.37).
+     */
+    public long truncateTo(long target) throws IOException {
+        checkNothingStaged();
+        Check.that(!flushes.underWay(), "a log is not truncated during a flush");
+        Check.that(target >= 0, "truncation to an offset", target, tail.end());
+        long end = Math.min(target, tail.end());
+        if (end >= cleaned.completeFrom()) {
+            cutAtBatch(target);
+            end = tail.end();
+        }
+        // A cut inside a batch ends at the base of that batch, which may be incomplete again.
+        while (end < cleaned.completeFrom()) {
+            long complete = cleaned.completeEnd(end);
+            if (complete <= logStart) {
+                truncateFullyAndStartAt(Math.min(end, logStart));
+            } else {
+                cutAtBatch(complete);
+                cleaned.completeness.cutAt(complete);
+            }
+            end = tail.end();
+        }
+        return end;
+    }
+
+    private void cutAtBatch(long target) throws IOException {
+        if (target >= tail.end()) {
+            epochs.cut(epochs.history().truncateFromEnd(target));
+        } else if (target < segments.first().base()) {
+            truncateFullyAndStartAt(target);
+        } else {
+            cut(truncation.at(target, tail.end()));
+        }
+    }
+
+    private void cut(LogTruncation.Cut cut) throws IOException {
+        reader.truncated();
+        lowerCheckpoints(cut.end());
+        truncation.perform(cut, settings);
+        tail.moveTo(cut.end());
+        flushes.snapshotAt(cut.last().base());
+        epochs.cut(epochs.history().truncateFromEnd(cut.end()));
+        replayTransactions(transactions.highWatermark());
+    }
+
+    /** Blocking: deletes all records and starts an empty log at {@code offset} (R6.24, R6.35); durable on return. */
+    public void truncateFullyAndStartAt(long offset) throws IOException {
+        checkNothingStaged();
+        Check.that(!flushes.underWay(), "a log is not truncated during a flush");
+        reader.truncated();
+        // Below the first segment: a power loss can bring any deleted segment back, and recovery must then scan it.
+        lowerCheckpoints(Math.min(offset, segments.first().base()));
+        truncation.fully(offset);
+        tail.moveTo(offset);
+        logStart = offset;
+        flushes.restartAt(offset);
+        transactions = new LogTransactions(id, index, new ProducerStates());
+        epochs.cut(EpochHistory.EMPTY);
+        cleaned.completeness.reset(0);
+    }
+
+    private void lowerCheckpoints(long newEnd) throws IOException {
+        // This log first: a checkpoint written in the meantime must not restore the old values.
+        flushes.lower(newEnd);
+        cleaned.firstDirty(Math.min(cleaned.firstDirty(), newEnd));
+        logStart = Math.min(logStart, newEnd);
+        guard.beforeCut(flushes.recoveryPoint(), newEnd);
+    }
+
+    // ---------------------------------------------------------------------------------------------- retention
+
+    /**
+     * Raises the log start offset (R3.25; the caller ensures R3.13) and never lowers it. {@link #deleteOldSegments}
+     * deletes the segments later.
+     */
+    public void raiseLogStart(long offset) {
+        Check.that(offset <= tail.end(), "the log start stays at or below the end", offset, tail.end());
+        if (offset > logStart) {
+            logStart = offset;
+            epochs.dropBelow(offset);
+        }
+    }
+
+    /** R5.35: forgets producers that have not written for too long. */
+    public void forgetSilentProducers(long nowMs) {
+        producers().expire(nowMs, settings.producerIdExpirationMs());
+    }
+
+    /** True if {@link #deleteOldSegments} would change anything. Does not block (G2.4). */
+    public boolean needsRetention(long nowMs, long limit) {
+        return retention.due(nowMs, limit);
+    }
+
+    /** The record from the future because of which retention.ms deletes nothing (G2.3). */
+    public Optional<TimestampLookup.Found> heldBy() {
+        return retention.heldBy();
+    }
+
+    /**
+     * Blocking: deletes the oldest segments, durably: those wholly below the log start offset, and those wholly below
+     * {@code limit} that retention no longer keeps (R3.17). The active segment is rolled first if all its records go,
+     * and also if it has become too old (G1.5). No flush may be under way. There may be more to delete afterwards:
+     * a single call takes a limited time.
+     *
+     * @param nowMs wall clock, or {@link #NO_CLOCK}
+     * @param limit the high watermark at a leader; 0 where only the log start offset counts
+     * @param beside deletes the files, while the log is used again
+     */
+    public DeletedSegments deleteOldSegments(long nowMs, long limit, Executor beside) throws IOException {
+        checkNothingStaged();
+        Check.that(!flushes.underWay(), "segments are not deleted during a flush");
+        DeletedSegments deleted = retention.round(nowMs, limit, beside);
+        if (deleted.segments() > 0) {
+            // Only after the deletion: if the stored history started above the first segment, a crash would make
+            // recovery rebuild it.
+            persistEpochs(epochs.history());
+            index.deleteSnapshots(id, 0, segments.first().base());
+            index.deleteAborted(id, 0, segments.first().base());
+        }
+        return deleted;
+    }
+
+    // ---------------------------------------------------------------------------------------------- time
+
+    /**
+     * Blocking: finds the first record with this or a later timestamp, from the log start offset up to
+     * {@code maxOffset}, exclusive.
+     */
+    public Optional<TimestampLookup.Found> offsetForTimestamp(long timestamp, long maxOffset) throws IOException {
+        return times().firstAtOrAfter(timestamp, logStart, maxOffset);
+    }
+
+    /**
+     * Blocking: finds the first record with the largest timestamp of the log; empty if it is at or above
+     * {@code maxOffset}.
+     */
+    public Optional<TimestampLookup.Found> offsetOfMaxTimestamp(long maxOffset) throws IOException {
+        return times().largest(logStart, maxOffset);
+    }
+
+    TimestampLookup times() {
+        return new TimestampLookup(id, segments, index, settings, tail.end());
+    }
+
+    private void checkNothingStaged() {
+        Check.that(!broken, "a log that failed or was closed is not used");
+        Check.that(tail.nothingStaged(), "staged batches are written before anything else");
+    }
+
+    void replayTransactions(long highWatermark) throws IOException {
+        transactions = LogTransactions.replay(id, segments, index, tail.end(), highWatermark);
+    }
+
+    SegmentList segments() {
+        return segments;
+    }
+}

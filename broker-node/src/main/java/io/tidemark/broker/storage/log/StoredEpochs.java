@@ -1,0 +1,57 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.model.EpochHistory;
+import java.io.IOException;
+
+/**
+ * Keeps the start offset of each leader epoch of a log, in memory and in the checkpoint file. The file differs only
+ * from a raise of the log start offset until it is written the next time.
+ */
+final class StoredEpochs {
+    private final EpochCheckpoint checkpoint;
+    private EpochHistory history;
+    private boolean dirty;
+
+    /** @param history the content of the checkpoint */
+    StoredEpochs(EpochCheckpoint checkpoint, EpochHistory history) {
+        this.checkpoint = checkpoint;
+        this.history = history;
+    }
+
+    EpochHistory history() {
+        return history;
+    }
+
+    /**
+     * See {@link SegmentLog#persistEpochs}. Returns true if the file was replaced; the directory must then be synced to
+     * make it durable.
+     */
+    boolean writeAhead(EpochHistory changed) throws IOException {
+        if (!dirty && changed.equals(history)) {
+            return false;
+        }
+        checkpoint.writeAhead(changed);
+        wrote(changed);
+        return true;
+    }
+
+    /** Stores the history of a log that was cut (R6.22). Durable on return. */
+    void cut(EpochHistory shorter) throws IOException {
+        if (dirty || !shorter.equals(history)) {
+            checkpoint.write(shorter);
+            wrote(shorter);
+        }
+    }
+
+    private void wrote(EpochHistory written) {
+        history = written;
+        dirty = false;
+    }
+
+    /** Drops the epochs that end at or below {@code offset}. The file is written later. */
+    void dropBelow(long offset) {
+        EpochHistory shorter = history.truncateFromStart(offset);
+        dirty |= !shorter.equals(history);
+        history = shorter;
+    }
+}

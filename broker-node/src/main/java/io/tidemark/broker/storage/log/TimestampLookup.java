@@ -1,0 +1,168 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.model.PartitionId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+
+/**
+ * Finds records by their exact timestamps: the index limits the search to a region, whose records are then read. Markers
+ * count as records, as in the index (R4.51).
+ */
+public final class TimestampLookup {
+    private final PartitionId id;
+    private final SegmentList segments;
+    private final OffsetIndex index;
+    private final LogSettings settings;
+    private final long end;
+
+    TimestampLookup(PartitionId id, SegmentList segments, OffsetIndex index, LogSettings settings, long end) {
+        this.id = id;
+        this.segments = segments;
+        this.index = index;
+        this.settings = settings;
+        this.end = end;
+    }
+
+    /** A record: its offset, its timestamp in ms, and the leader epoch of its batch. */
+    public record Found(long offset, long timestamp, int epoch) {}
+
+    /** The first record with this or a later timestamp whose offset is at least {@code from} and below {@code to}. */
+    Optional<Found> firstAtOrAfter(long timestamp, long from, long to) throws IOException {
+        for (Segment segment : segments.from(from)) {
+            if (segment.base() >= to) {
+                break;
+            }
+            if (maxTimestampOf(segment) >= timestamp) {
+                Optional<Found> found = find(segment, indexOf(segment), timestamp, from, to);
+                if (found.isPresent()) {
+                    return found;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * The first record with the largest timestamp from offset {@code from} on, if its offset is below {@code to}.
+     */
+    Optional<Found> largest(long from, long to) throws IOException {
+        Segment first = segments.holding(from);
+        long ofLater = -1;
+        for (Segment segment : segments.from(from)) {
+            ofLater = segment == first ? -1 : Math.max(ofLater, maxTimestampOf(segment));
+        }
+        Optional<Found> found = firstWith(Math.max(ofLater, maxTimestampOf(first)), from);
+        if (found.isEmpty() && first.base() < from) {
+            // The largest timestamp of the first segment is that of a deleted record.
+            found = firstWith(Math.max(ofLater, maxTimestampFrom(first, from)), from);
+        }
+        return found.filter(record -> record.offset() < to);
+    }
+
+    private Optional<Found> firstWith(long largest, long from) throws IOException {
+        return largest < 0 ? Optional.empty() : firstAtOrAfter(largest, from, end);
+    }
+
+    private long maxTimestampFrom(Segment segment, long from) throws IOException {
+        MemoryIndex memory = indexOf(segment);
+        int entry = memory.floorOffset(from);
+        BatchScanner scanner =
+                segment.scanner(entry < 0 ? 0 : memory.get(entry).position(), BatchScanner.BULK, Long.MAX_VALUE);
+        long largest = -1;
+        for (; scanner != null; scanner = LogScan.behindDamage(segment, scanner, segments.endOf(segment, end))) {
+            for (BatchHeader header = scanner.next(); header != null; header = scanner.next()) {
+                if (header.baseOffset() >= from) {
+                    largest = Math.max(largest, header.newestRecordMs());
+                } else if (header.nextOffset() > from) {
+                    for (Record record : recordsOf(segment, scanner.batchPosition(), header)) {
+                        largest = Math.max(largest, record.offset() >= from ? record.timestamp() : -1);
+                    }
+                }
+            }
+        }
+        return largest;
+    }
+
+    /** The largest timestamp of a segment in ms; -1 if its records have none. */
+    long maxTimestampOf(Segment segment) throws IOException {
+        if (segment.index == null && segment.maxTimestamp < 0) {
+            segment.maxTimestamp = LogScan.summaryOf(id, segment, index, segments.endOf(segment, end), settings)
+                    .maxTimestamp();
+        }
+        return segment.maxTimestamp;
+    }
+
+    private MemoryIndex indexOf(Segment segment) throws IOException {
+        if (segment.index != null) {
+            return segment.index;
+        }
+        MemoryIndex stored = new MemoryIndex();
+        stored.addStored(LogScan.trustedEntries(id, segment, index, Long.MAX_VALUE));
+        return stored;
+    }
+
+    private Optional<Found> find(Segment segment, MemoryIndex memory, long timestamp, long from, long to)
+            throws IOException {
+        BatchScanner scanner = segment.scanner(startFor(memory, timestamp), BatchScanner.BULK, Long.MAX_VALUE);
+        while (scanner != null) {
+            BatchHeader header = scanner.next();
+            while (header != null && header.baseOffset() < to) {
+                if (header.maxTimestamp() >= timestamp && header.nextOffset() > from) {
+                    Optional<Found> found = findInBatch(segment, scanner.batchPosition(), header, timestamp, from);
+                    if (found.isPresent()) {
+                        return found.filter(record -> record.offset() < to);
+                    }
+                }
+                header = scanner.next();
+            }
+            scanner = LogScan.behindDamage(segment, scanner, segments.endOf(segment, end));
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * The position to search from: the last index entry before which all timestamps are smaller. No earlier batch can
+     * have the record.
+     */
+    private static int startFor(MemoryIndex index, long timestamp) {
+        int low = 0;
+        int high = index.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (index.get(middle).maxTimestampBefore() < timestamp) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low == 0 ? 0 : index.get(low - 1).position();
+    }
+
+    private Optional<Found> findInBatch(Segment segment, int position, BatchHeader header, long timestamp, long from)
+            throws IOException {
+        for (Record record : recordsOf(segment, position, header)) {
+            if (record.timestamp() >= timestamp && record.offset() >= from) {
+                return Optional.of(new Found(record.offset(), record.timestamp(), header.leaderEpoch()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns no records if the batch is damaged. */
+    private Iterable<Record> recordsOf(Segment segment, int position, BatchHeader header) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(header.sizeInBytes());
+        if (segment.file().read(bytes, position) != header.sizeInBytes()) {
+            throw new IOException(segment.path() + ": the file ends inside a batch");
+        }
+        if (!BatchHeader.checksumMatches(bytes, 0, header.sizeInBytes())) {
+            LogScan.findGaps(segment, segments.endOf(segment, end));
+            return List.of();
+        }
+        return MemoryRecords.readableRecords(bytes.flip()).records();
+    }
+}

@@ -1,0 +1,205 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.config.CleanerConfig;
+import io.tidemark.config.CompressionLevels;
+import io.tidemark.model.metadata.BrokerKeys;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ThrottledReplicas;
+import java.util.function.BiConsumer;
+
+/**
+ * The configuration of a topic as its partitions use it. Each value comes from the first of these places that has one:
+ * the topic, the dynamic configuration of the broker, that of the cluster, and the configuration file of the broker.
+ *
+ * @param compression "producer", or the codec in which batches are stored
+ * @param levels levels at which the broker compresses, if {@code compression} is a codec
+ * @param logAppendTime true if the broker sets the timestamps of batches, not the producer
+ * @param timestampBeforeMaxMs and {@code timestampAfterMaxMs}: how far the timestamp of a producer may be in the past
+ *     and in the future, milliseconds
+ * @param maxUnpackedBytes the largest allowed record of a compressed batch, decompressed
+ * @param cleanupPolicy what happens to old records: delete, compact or both; if empty, they stay until a client deletes
+ *     them
+ * @param leaderThrottled and {@code followerThrottled}: partitions whose replication is throttled on this broker
+ *     (R4.23)
+ */
+public record TopicSettings(
+        LogSettings log,
+        String compression,
+        CompressionLevels levels,
+        boolean logAppendTime,
+        long timestampBeforeMaxMs,
+        long timestampAfterMaxMs,
+        int maxUnpackedBytes,
+        String cleanupPolicy,
+        ThrottledReplicas leaderThrottled,
+        ThrottledReplicas followerThrottled) {
+
+    /** Creates settings from the configuration file of a broker, which names no throttled replicas. */
+    public TopicSettings(
+            LogSettings log,
+            String compression,
+            CompressionLevels levels,
+            boolean logAppendTime,
+            long timestampBeforeMaxMs,
+            long timestampAfterMaxMs,
+            int maxUnpackedBytes,
+            String cleanupPolicy) {
+        this(
+                log,
+                compression,
+                levels,
+                logAppendTime,
+                timestampBeforeMaxMs,
+                timestampAfterMaxMs,
+                maxUnpackedBytes,
+                cleanupPolicy,
+                ThrottledReplicas.NONE,
+                ThrottledReplicas.NONE);
+    }
+
+    /** Kafka's defaults, with the log settings of the broker. */
+    public static TopicSettings defaults(LogSettings log) {
+        return new TopicSettings(
+                log,
+                "producer",
+                CompressionLevels.DEFAULTS,
+                false,
+                Long.MAX_VALUE,
+                3_600_000,
+                Integer.MAX_VALUE - 8,
+                "delete");
+    }
+
+    /** Kafka's rule: a topic whose policy includes compact accepts only records with a key (R5.22). */
+    public boolean compacted() {
+        return cleanupPolicy.contains("compact");
+    }
+
+    /** True if the newest record of every key must stay, so that clients may not delete up to an offset (R3.26). */
+    public boolean onlyCompacted() {
+        return compacted() && !cleanupPolicy.contains("delete");
+    }
+
+    /**
+     * The settings of {@code topic} on broker {@code brokerId}. A value that cannot be read is passed to {@code
+     * unreadable}, and the default applies.
+     */
+    public static TopicSettings of(
+            ClusterImage image,
+            String topic,
+            int brokerId,
+            TopicSettings defaults,
+            BiConsumer<String, String> unreadable) {
+        Reader reader = new Reader(image, topic, brokerId, unreadable);
+        String cleanup = reader.text("cleanup.policy", defaults.cleanupPolicy());
+        // Without delete, old records stay: all of them, or with compact the newest one of every key.
+        boolean deletes = cleanup.contains("delete");
+        long segmentBytes =
+                reader.number("segment.bytes", defaults.log().segments().bytes(), 14, Integer.MAX_VALUE);
+        long segmentMs = reader.number("segment.ms", defaults.log().segments().ms(), 1, Long.MAX_VALUE);
+        LogSettings.Compaction usual = defaults.log().compaction();
+        LogSettings.Compaction compaction = new LogSettings.Compaction(
+                reader.ratio("min.cleanable.dirty.ratio", usual.dirtyRatio()),
+                reader.number("min.compaction.lag.ms", usual.minLagMs(), 0, Long.MAX_VALUE),
+                reader.number("max.compaction.lag.ms", usual.maxLagMs(), 1, Long.MAX_VALUE));
+        if (cleanup.contains("compact")) {
+            // G1.5: the active segment is never compacted.
+            segmentMs = Math.min(segmentMs, compaction.maxLagMs());
+        }
+        long jitterMs =
+                reader.number("segment.jitter.ms", defaults.log().segments().jitterMs(), 0, Long.MAX_VALUE);
+        LogSettings log = defaults.log()
+                .withCompaction(compaction)
+                .withSegments(new LogSettings.Segments(
+                        (int) reader.number("internal.segment.bytes", segmentBytes, 1, Integer.MAX_VALUE),
+                        segmentMs,
+                        Math.min(jitterMs, segmentMs)))
+                .withMaxMessageBytes((int)
+                        reader.number("max.message.bytes", defaults.log().maxMessageBytes(), 0, Integer.MAX_VALUE))
+                .withRetention(
+                        deletes
+                                ? reader.number(
+                                        "retention.ms",
+                                        defaults.log().retention().ms(),
+                                        -1,
+                                        Long.MAX_VALUE)
+                                : -1,
+                        deletes
+                                ? Math.max(
+                                        -1,
+                                        reader.number(
+                                                "retention.bytes",
+                                                defaults.log().retention().bytes(),
+                                                Long.MIN_VALUE,
+                                                Long.MAX_VALUE))
+                                : -1);
+        long flushRecords =
+                reader.number("flush.messages", defaults.log().disk().flush().records(), 1, Long.MAX_VALUE);
+        log = log.withSynced(log.disk().synced() || flushRecords == 1)
+                .withFlush(new LogSettings.Flush(
+                        log.disk().flush().bytes(),
+                        flushRecords,
+                        reader.number("flush.ms", defaults.log().disk().flush().ms(), 0, Long.MAX_VALUE)));
+        LogSettings.IndexSpacing spacing = defaults.log().index();
+        log = log.withIndexSpacing(
+                (int) reader.number("index.interval.bytes", spacing.memoryBytes(), 0, Integer.MAX_VALUE),
+                spacing.storedBytes());
+        String expiration = BrokerKeys.value(image, brokerId, BrokerKeys.PRODUCER_EXPIRATION);
+        if (expiration != null) {
+            log = log.withProducerIdExpiration(Long.parseLong(expiration));
+        }
+        return new TopicSettings(
+                log,
+                reader.text("compression.type", defaults.compression()),
+                new CompressionLevels(
+                        (int) reader.number(
+                                "compression.gzip.level", defaults.levels().gzip(), -1, 9),
+                        (int) reader.number(
+                                "compression.lz4.level", defaults.levels().lz4(), 1, 17),
+                        (int) reader.number(
+                                "compression.zstd.level", defaults.levels().zstd(), -131_072, 22)),
+                reader.text("message.timestamp.type", defaults.logAppendTime() ? "LogAppendTime" : "CreateTime")
+                        .equals("LogAppendTime"),
+                reader.number("message.timestamp.before.max.ms", defaults.timestampBeforeMaxMs(), 0, Long.MAX_VALUE),
+                reader.number("message.timestamp.after.max.ms", defaults.timestampAfterMaxMs(), 0, Long.MAX_VALUE),
+                (int) reader.number(
+                        "max.decompressed.message.bytes", defaults.maxUnpackedBytes(), 1, Integer.MAX_VALUE - 8),
+                cleanup,
+                ThrottledReplicas.of(image.topicConfig(topic, ThrottledReplicas.LEADER_KEY), brokerId),
+                ThrottledReplicas.of(image.topicConfig(topic, ThrottledReplicas.FOLLOWER_KEY), brokerId));
+    }
+
+    private record Reader(ClusterImage image, String topic, int brokerId, BiConsumer<String, String> unreadable) {
+        String text(String key, String otherwise) {
+            String value = image.topicConfig(topic, key, brokerId);
+            return value == null ? otherwise : value;
+        }
+
+        double ratio(String key, double otherwise) {
+            String value = image.topicConfig(topic, key, brokerId);
+            try {
+                return value == null ? otherwise : CleanerConfig.ratio(value);
+            } catch (IllegalArgumentException e) {
+                unreadable.accept(key, value);
+                return otherwise;
+            }
+        }
+
+        long number(String key, long otherwise, long low, long high) {
+            String value = image.topicConfig(topic, key, brokerId);
+            if (value == null) {
+                return otherwise;
+            }
+            try {
+                long number = Long.parseLong(value);
+                if (number >= low && number <= high) {
+                    return number;
+                }
+            } catch (NumberFormatException e) {
+                // Reported below, like a value out of range.
+            }
+            unreadable.accept(key, value);
+            return otherwise;
+        }
+    }
+}

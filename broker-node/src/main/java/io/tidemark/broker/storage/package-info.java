@@ -1,0 +1,6 @@
+/**
+ * Keeps records on disk. {@code directory} holds the logs of a broker, and {@code log} is one of them. Both reach files
+ * through the interfaces in {@code io}, which {@code disk} implements. {@code compaction} and {@code scrub} work on
+ * sealed segments.
+ */
+package io.tidemark.broker.storage;

@@ -1,0 +1,93 @@
+package io.tidemark.tools.log;
+
+import io.tidemark.broker.storage.log.BatchCursor;
+import io.tidemark.broker.storage.log.BatchCursor.Batch;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.PartitionFiles;
+import io.tidemark.broker.storage.log.RecordCursor;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/** Reads the records of a replica in order, whatever the borders of their batches. Markers count as records. */
+final class RecordReader {
+    /** The offset behind the last record. */
+    static final long END = Long.MAX_VALUE;
+
+    private static final int LOG_APPEND_TIME = 0x08;
+
+    /** What a reader gets of a record; {@code checksum} covers key, value and headers. */
+    record Content(int epoch, boolean marker, long timestamp, int bytes, int checksum) {}
+
+    private final BatchCursor batches;
+    private final RecordCursor records = new RecordCursor();
+    private final long from;
+    private BatchHeader header;
+
+    /** False for a batch that is too large to unpack. Compaction leaves it alone, so it counts as one record. */
+    private boolean unpacked;
+
+    private long offset;
+
+    /** Moves to the first record at or above {@code from}. */
+    RecordReader(PartitionFiles files, long from) throws IOException {
+        this.batches = files.batches(from);
+        this.from = from;
+        next();
+    }
+
+    /** Moves to the next record, or to {@link #END}. */
+    void next() throws IOException {
+        while (true) {
+            while (unpacked && records.next()) {
+                offset = records.offset();
+                if (offset >= from) {
+                    return;
+                }
+            }
+            Batch batch = batches.next();
+            if (batch == null) {
+                offset = END;
+                return;
+            }
+            header = batch.header();
+            unpacked = records.open(header, batches.bytes(batch), 0);
+            if (!unpacked) {
+                offset = header.lastOffset();
+                return;
+            }
+        }
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    BatchHeader batch() {
+        return header;
+    }
+
+    Content content() {
+        if (!unpacked) {
+            return new Content(header.leaderEpoch(), false, header.maxTimestamp(), header.sizeInBytes(), header.crc());
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(records.bytes(), records.contentAt(), records.contentLength());
+        return new Content(
+                header.leaderEpoch(),
+                header.isControl(),
+                (header.attributes() & LOG_APPEND_TIME) == 0 ? records.timestamp() : header.maxTimestamp(),
+                records.contentLength(),
+                (int) checksum.getValue());
+    }
+
+    /** False for the records that compaction never removes, and that replace no others. */
+    boolean compactable() {
+        return unpacked && !header.isControl();
+    }
+
+    /** Returns the key of a compactable record, valid until the next move; null if it has none. */
+    ByteBuffer key() {
+        return records.keyLength() < 0 ? null : ByteBuffer.wrap(records.bytes(), records.keyAt(), records.keyLength());
+    }
+}

@@ -1,0 +1,148 @@
+package io.tidemark.tools.secure;
+
+import io.tidemark.model.metadata.MetadataLevel;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.FinalizedVersionRange;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/** Creates the first administrator of a running cluster, and proves that the cluster is secured (U7.1). */
+final class SetUp {
+    private static final String TOPIC = "tidemark-secure-proof";
+    private static final int SEND_MS = 30_000;
+
+    private final KeyFolder folder;
+    private final Admin admin;
+    private final PrintStream out;
+
+    /** @param admin a client with the rights of a super user */
+    SetUp(KeyFolder folder, Admin admin, PrintStream out) {
+        this.folder = folder;
+        this.admin = admin;
+        this.out = out;
+    }
+
+    void run() throws IOException {
+        raiseLevel();
+        deleteImpostors();
+        // The password of the files applies, also if the cluster has another one: that is the way back in.
+        boolean fresh = !folder.user(Users.ADMIN).hasPassword();
+        out.println(new Users(folder, admin).add(Users.ADMIN, new Rights(), false, fresh));
+        createTopic();
+        try {
+            prove();
+        } finally {
+            deleteTopic();
+        }
+    }
+
+    void deleteImpostors() {
+        Users users = new Users(folder, admin);
+        for (String name : users.impostors()) {
+            users.deletePassword(name);
+            out.println("deleted the password of " + name + ": the name is reserved for nodes, operators or strangers");
+        }
+    }
+
+    private void raiseLevel() {
+        if (level() >= MetadataLevel.ACCESS) {
+            return;
+        }
+        // The active controller refuses until it has heard the version of every node.
+        Requests.await(Duration.ofMillis(SEND_MS), () -> {
+            try {
+                Requests.answer(admin.updateFeatures(
+                                Map.of(
+                                        MetadataLevel.FEATURE,
+                                        new FeatureUpdate(
+                                                (short) MetadataLevel.ACCESS, FeatureUpdate.UpgradeType.UPGRADE)),
+                                new UpdateFeaturesOptions())
+                        .all());
+                return Optional.empty();
+            } catch (KafkaException e) {
+                return Optional.of("users need " + MetadataLevel.FEATURE + "=" + MetadataLevel.ACCESS
+                        + ", which is refused: " + e.getMessage());
+            }
+        });
+        out.println("raised " + MetadataLevel.FEATURE + " to " + MetadataLevel.ACCESS
+                + ", which users need; older versions cannot run this cluster any more");
+    }
+
+    private int level() {
+        FinalizedVersionRange range = Requests.answer(admin.describeFeatures().featureMetadata())
+                .finalizedFeatures()
+                .get(MetadataLevel.FEATURE);
+        return range == null ? MetadataLevel.OLDEST : range.maxVersionLevel();
+    }
+
+    private void createTopic() {
+        try {
+            Requests.answer(admin.createTopics(
+                            List.of(new NewTopic(TOPIC, 1, (short) 1).configs(Map.of("min.insync.replicas", "1"))))
+                    .all());
+        } catch (TopicExistsException e) {
+            // An interrupted run has left it.
+        }
+    }
+
+    private void deleteTopic() {
+        try {
+            Requests.answer(admin.deleteTopics(List.of(TOPIC)).all());
+        } catch (KafkaException e) {
+            out.println("the topic " + TOPIC + " stays: " + e.getMessage());
+        }
+    }
+
+    private void prove() throws IOException {
+        send(folder.user(Users.ADMIN).java());
+        out.println("a message of admin has passed");
+        Path key = folder.file("nobody.pem");
+        folder.issueToClient("nobody", Duration.ofHours(1), key);
+        Map<String, String> nobody = folder.withCertificate(key);
+        nobody.put("bootstrap.servers", ClusterNode.bootstrap(folder.nodes(), ClusterNode.CERTIFICATES));
+        try {
+            send(nobody);
+            throw new SecureException("a message of a user without rights has passed: remove"
+                    + " allow.everyone.if.no.acl.found from the inventory, and the ACLs that allow User:* to write");
+        } catch (TopicAuthorizationException e) {
+            out.println("a message of nobody, who has a certificate and no rights, was refused");
+        } finally {
+            Files.delete(key);
+        }
+    }
+
+    private static void send(Map<String, String> client) {
+        Map<String, Object> settings = new HashMap<>(client);
+        settings.putAll(Map.of(
+                "client.id",
+                "cluster.sh",
+                "enable.idempotence",
+                false,
+                "max.block.ms",
+                SEND_MS,
+                "request.timeout.ms",
+                SEND_MS / 3,
+                "delivery.timeout.ms",
+                SEND_MS));
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            Requests.answer(producer.send(new ProducerRecord<>(TOPIC, "proof")));
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.tidemark.broker.coordinator.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.QuorumReply;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The coordinator receives a group's own configuration, and its removal. */
+@Tag("core")
+class GroupConfigsTest {
+    private static final String KEY = "consumer.session.timeout.ms";
+
+    private final GroupConfigs configs = new GroupConfigs(new GroupSettings(Map.of()));
+    private ClusterImage image = ClusterImage.EMPTY;
+
+    private void set(String key, String value) {
+        MetadataRecord record =
+                new MetadataRecord.ConfigSet(new ConfigResource(ConfigResource.Type.GROUP, "g"), key, value);
+        MetadataEntry.Cause cause = new MetadataEntry.Cause("test", -1, -1, "", "");
+        image = image.apply(
+                image.index() + 1, new MetadataEntry(image.tip(), 1, cause, List.of(record), new QuorumReply.Done()));
+        configs.follow(image);
+    }
+
+    private Optional<Integer> sessionTimeoutMs() {
+        return configs.manager().groupConfig("g").orElseThrow().consumerSessionTimeoutMs();
+    }
+
+    @Test
+    void coordinatorReceivesEveryChange() {
+        assertThat(configs.manager().groupConfig("g")).isEmpty();
+        set(KEY, "50000");
+        assertThat(sessionTimeoutMs()).hasValue(50_000);
+        set("consumer.heartbeat.interval.ms", "6000");
+        assertThat(sessionTimeoutMs()).hasValue(50_000);
+        set(KEY, null);
+        assertThat(sessionTimeoutMs()).as("the broker's again").isEmpty();
+        set("consumer.heartbeat.interval.ms", null);
+        assertThat(configs.manager().groupConfig("g")).isEmpty();
+    }
+
+    @Test
+    void configurationIsValidatedAsAWhole() {
+        assertThat(configs.problem(Map.of(KEY, "50000"))).isEmpty();
+        assertThat(configs.problem(Map.of(KEY, "1"))).isPresent();
+        assertThat(configs.problem(Map.of("consumer.heartbeat.interval.ms", "50000")))
+                .isPresent();
+        assertThat(configs.problem(Map.of("no.such.key", "1"))).isPresent();
+    }
+}

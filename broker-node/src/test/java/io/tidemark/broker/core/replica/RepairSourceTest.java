@@ -1,0 +1,48 @@
+package io.tidemark.broker.core.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.EpochHistory;
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.Floor;
+import io.tidemark.model.metadata.PartitionState;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** G3.5: compacted batches of another replica fit only a log that is known to be the same. */
+@Tag("core")
+class RepairSourceTest {
+    @Test
+    void followerTakesCompactedBatchesOnlyAfterItsLeaderHasConfirmedItsLog() {
+        PartitionId id = new PartitionId(new TopicId(1, 1), 0);
+        MonoTime now = new MonoTime(0);
+        Replica replica = new Replica(id, ReplicaSettings.defaults(1), 0, 39, 39, EpochHistory.EMPTY.assign(0, 0));
+        PartitionState afterUncleanElection = new PartitionState(
+                id,
+                List.of(1, 2),
+                List.of(2),
+                List.of(),
+                List.of(),
+                2,
+                1,
+                1,
+                false,
+                List.of(),
+                List.of(),
+                Floor.NONE,
+                List.of(),
+                1);
+        replica.step(now, new ReplicaEvent.MetadataChanged(afterUncleanElection, Map.of(), 1));
+        assertThat(replica.mayRepairWith(2, 0)).isTrue();
+        assertThat(replica.mayRepairWith(2, 33)).isFalse();
+        replica.step(
+                now, new ReplicaEvent.FetchAnswered(1, 39, ErrorCode.NONE, EpochAndOffset.UNDEFINED, 39, 0, List.of()));
+        assertThat(replica.mayRepairWith(2, 33)).isTrue();
+    }
+}

@@ -1,0 +1,99 @@
+package io.tidemark.broker.storage.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.tools.log.LogTool;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** G3.11: scripts/log.sh compares compacted replicas by what a reader gets. */
+@Tag("core")
+class CompactedReplicasTest {
+    @TempDir
+    Path root;
+
+    private int copies;
+
+    private static TransactionalLog compacted(String steps) throws IOException {
+        TransactionalLog log = new TransactionalLog(1).write(steps + "; seal");
+        log.keyed().compact();
+        return log;
+    }
+
+    /** Returns the exit status and the output of the tool. */
+    private String compare(List<TransactionalLog> logs, String... options) throws IOException {
+        List<String> words = new ArrayList<>(List.of("compare"));
+        words.addAll(List.of(options));
+        for (TransactionalLog log : logs) {
+            Path broker = root.resolve("broker-" + ++copies);
+            Path folder = Files.createDirectories(broker.resolve("t-3"));
+            for (String name : log.disk.list(TransactionalLog.DIRECTORY)) {
+                Files.write(folder.resolve(name), log.disk.read(TransactionalLog.DIRECTORY.resolve(name)));
+            }
+            words.addAll(List.of("--dir", broker.toString()));
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        return LogTool.run(out, out, words.toArray(String[]::new)) + " " + bytes.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void replicasAgreeHoweverFarEachIsCompacted() throws IOException {
+        for (int seed = 0; seed < 10; seed++) {
+            Random random = new Random(seed);
+            List<TransactionalLog> logs =
+                    List.of(new TransactionalLog(1), new TransactionalLog(2), new TransactionalLog(3));
+            for (int i = 0; i < 80; i++) {
+                String records = "k" + random.nextInt(8) + "=" + i + " k" + random.nextInt(8);
+                String producer = random.nextInt(1, 3) + ":";
+                String step = List.of(
+                                records,
+                                producer + records,
+                                producer + records,
+                                producer + "commit",
+                                producer + "abort")
+                        .get(random.nextInt(5));
+                for (TransactionalLog log : logs) {
+                    log.write(step);
+                    if (log != logs.get(1) && random.nextInt(15) == 0) {
+                        log.keyed().seal().compact();
+                    }
+                }
+            }
+            logs.get(0).keyed().seal().compact();
+            assertThat(logs.get(0).log.cleaned().completeFrom()).isPositive();
+            assertThat(compare(logs))
+                    .as("seed %d", seed)
+                    .matches("0 t-3: 3 replicas agree .*=(\\w+), .*=\\1, .*=\\1}\\s+");
+            assertThat(compare(logs, "--to", "40")).as("seed %d", seed).startsWith("0 t-3: 3 replicas agree");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "a=1; b=1; a=2 | a=1; b=2; a=2 | at offset 1",
+                "a=1; b=1; a=2 | c=1; b=1; a=2 | lacks the record at offset 0, and has no later one with its key",
+                "a=1; a=2; 1:b=1; 1:abort | b=1; a=2; 1:b=1; 1:abort | lacks the record at offset 0",
+                "1:a=1; 1:abort | 1:a=1; 1:commit | has a marker",
+                "a=1; a=2 | a=1; a=2; b=1 | lacks the record at offset 2, which"
+            })
+    void differenceThatAReaderGetsIsFound(String one, String other, String words) throws IOException {
+        assertThat(compare(List.of(compacted(one), new TransactionalLog(2).write(other))))
+                .startsWith("1 t-3: DIFFERENT")
+                .contains(words);
+    }
+}

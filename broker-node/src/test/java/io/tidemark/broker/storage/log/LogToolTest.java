@@ -1,0 +1,174 @@
+package io.tidemark.broker.storage.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.tools.log.LogTool;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tool behind scripts/log.sh, on the files of two brokers that are still running. */
+@Tag("core")
+class LogToolTest {
+    @TempDir
+    Path root;
+
+    private final List<LogRig> rigs = new ArrayList<>();
+
+    private record Run(int status, String out, String err) {}
+
+    /** Both logs have the same batches; the second one has rolled at other offsets. */
+    @BeforeEach
+    void fill() throws IOException {
+        for (int broker = 1; broker <= 2; broker++) {
+            LogRig rig = LogRig.created(root.resolve("broker-" + broker), LogSettings.DEFAULTS);
+            rigs.add(rig);
+            for (int i = 0; i < 10; i++) {
+                if (i == 4 * broker) {
+                    rig.log.roll();
+                }
+                rig.append(i / 6, 5);
+            }
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        for (LogRig rig : rigs) {
+            rig.close();
+        }
+    }
+
+    private Run run(String... words) {
+        List<String> all = new ArrayList<>(List.of(words));
+        if (!all.contains("--dir")) {
+            rigs.forEach(rig -> all.addAll(List.of("--dir", rig.root.toString())));
+        }
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int status = LogTool.run(
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                all.toArray(String[]::new));
+        return new Run(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void inspectShowsTheOutcomeOfAMarker() throws IOException {
+        rigs.get(0).append(1, Batches.marker(50, 1, 7, 0, true, 4));
+        rigs.get(0).append(1, Batches.marker(51, 1, 7, 1, false, 5));
+        assertThat(run("inspect", "topic", "3", "--batches").out())
+                .containsSubsequence("COMMIT marker of coordinator epoch 4", "ABORT marker of coordinator epoch 5");
+    }
+
+    @Test
+    void inspectShowsSegmentsAndBatches() {
+        Run segments = run("inspect", "topic", "3");
+        assertThat(segments.status()).as(segments.err()).isZero();
+        assertThat(segments.out())
+                .contains("topic-3 of ", "2 segments", "leader epochs 0 from offset 0, 1 from offset 30")
+                .contains("00000000000000000020.log: offsets 20 to 49, 6 batches, 30 records");
+        Run batches = run(
+                "inspect",
+                "--batches",
+                "--from",
+                "23",
+                "--to",
+                "28",
+                "--dir",
+                rigs.get(0).root.toString());
+        assertThat(batches.out().lines().skip(1))
+                .hasSize(2)
+                .first()
+                .asString()
+                .startsWith("  20 to 24, epoch 0, 5 records, ");
+        assertThat(run("inspect", "--json").out().lines())
+                .hasSize(4)
+                .allMatch(line -> line.startsWith("{\"broker\":") && line.endsWith("}"));
+    }
+
+    @Test
+    void replicasAgreeIfTheirBatchesDo() {
+        Run same = run("compare");
+        assertThat(same.status()).as(same.out() + same.err()).isZero();
+        assertThat(same.out()).contains("topic-3: 2 replicas agree");
+    }
+
+    @Test
+    void differenceIsFoundAlthoughAllChecksumsAreRight() throws IOException {
+        rigs.get(0).append(1, 5);
+        rigs.get(1).append(1, Batches.batch(50, 1, 5, 7));
+        Run different = run("compare", "topic");
+        assertThat(different.status()).isEqualTo(1);
+        assertThat(different.out()).contains("DIFFERENT", "a batch with offsets 50 to 54");
+        assertThat(run("compare", "--to", "50").status()).isZero();
+        assertThat(run("verify").status()).isZero();
+    }
+
+    @Test
+    void damageIsReportedWithOffsetsAndPositions() throws IOException {
+        int batchBytes = Batches.batch(0, 0, 5, 0).remaining();
+        LogRig.damage(rigs.get(0).segment(0), batchBytes + 15L);
+        Run damaged = run("verify");
+        assertThat(damaged.status()).isEqualTo(1);
+        assertThat(damaged.out())
+                .contains("offsets 5 to 9 cannot be read", "position " + batchBytes + " to " + 2 * batchBytes)
+                .contains("2 logs verified, 1 damaged");
+        assertThat(run("inspect").status())
+                .as("a wrong epoch is none of the header")
+                .isZero();
+        LogRig.damage(rigs.get(0).segment(0), batchBytes + 16L);
+        Run inspected = run("inspect");
+        assertThat(inspected.status()).isEqualTo(1);
+        assertThat(inspected.out()).contains("offsets 0 to 19, 3 batches, 15 records");
+    }
+
+    /** A broker may be writing it. */
+    @Test
+    void partialBatchAtTheEndIsNoDamage() throws IOException {
+        ByteBuffer next = Batches.batch(50, 1, 5, 0);
+        try (FileChannel file = FileChannel.open(rigs.get(0).segment(20), StandardOpenOption.APPEND)) {
+            file.write(next.limit(100));
+        }
+        assertThat(run("verify").status()).isZero();
+        assertThat(run("inspect").status()).isZero();
+        try (FileChannel file = FileChannel.open(rigs.get(0).segment(20), StandardOpenOption.APPEND)) {
+            file.write(ByteBuffer.allocate(next.capacity() - 100));
+        }
+        assertThat(run("verify").out()).contains("offsets 50 to 54 cannot be read");
+    }
+
+    @Test
+    void folderOfAPartitionCanBeReadByItself() throws IOException {
+        Path aside = root.resolve("topic-3.AAAAAAAAAAcAAAAAAAAACQ-damaged");
+        Files.createDirectory(aside);
+        Files.copy(rigs.get(0).segment(0), aside.resolve(Segment.fileName(0)));
+        Run run = run("verify", "--dir", aside.toString());
+        assertThat(run.status()).as(run.err()).isZero();
+        assertThat(run.out()).contains("1 log verified, no damage");
+    }
+
+    @Test
+    void mistakesAreExplained() {
+        assertThat(run("verify", "other")).satisfies(run -> {
+            assertThat(run.status()).isEqualTo(1);
+            assertThat(run.err()).contains("contains other");
+        });
+        assertThat(run("compare", "--dir", rigs.get(0).root.toString()).status())
+                .isEqualTo(2);
+        assertThat(run("verify", "--dir", "/nowhere").err()).contains("/nowhere: no such file or folder");
+    }
+}
