@@ -180,6 +180,7 @@ public final class Broker {
                 config.nodeId(), () -> brokerEpoch, () -> image().level(), link, threads.isrChanges()::execute);
         return new PartitionPorts(
                 threads.blocking(),
+                threads.flushes(),
                 threads.syncs(),
                 threads.readers(),
                 alter,

@@ -19,6 +19,7 @@ final class BrokerThreads {
 
     private final String prefix;
     private final ThreadPoolExecutor blocking;
+    private final ThreadPoolExecutor flushes;
     private final ThreadPoolExecutor readers;
     private final ThreadPoolExecutor syncs;
     /** A thread of its own, so that ISR changes never wait for a checkpoint. */
@@ -30,6 +31,7 @@ final class BrokerThreads {
     BrokerThreads(int brokerId) {
         this.prefix = "broker-" + brokerId + "-";
         this.blocking = pool(BLOCKING, "blocking");
+        this.flushes = pool(SYNCS, "flush");
         this.syncs = pool(SYNCS, "sync");
         this.readers = pool(READERS, "reader");
         this.isrChanges = new ScheduledThreadPoolExecutor(
@@ -40,9 +42,14 @@ final class BrokerThreads {
         cleaner.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** For the creation, deletion, sync and roll of logs. */
+    /** For the creation, deletion and roll of logs. */
     Executor blocking() {
         return blocking;
+    }
+
+    /** For the syncs in the background, behind which no roll must queue. */
+    Executor flushes() {
+        return flushes;
     }
 
     /** For the syncs that acknowledgements wait for, which must not queue behind the creation of many logs. */
@@ -90,6 +97,7 @@ final class BrokerThreads {
         stop(scheduler);
         stop(cleaner);
         stop(blocking);
+        stop(flushes);
         stop(syncs);
         stop(readers);
         stop(isrChanges);

@@ -55,7 +55,7 @@ public final class LogCompaction implements Cleanable {
             @Override
             public ReplicaEvent run() {
                 if (partition.log().needsRollAt(wallClockMs)) {
-                    work.pause(partition.log()::roll, () -> null);
+                    work.pauseAtOnce(partition.log()::roll, () -> null);
                 }
                 return null;
             }

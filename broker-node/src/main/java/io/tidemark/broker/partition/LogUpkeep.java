@@ -2,6 +2,7 @@ package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.log.DeletedSegments;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TimestampLookup;
@@ -74,24 +75,25 @@ public final class LogUpkeep {
         @Override
         public ReplicaEvent run() {
             SegmentLog log = partition.log();
+            WorkOrder work = partition.work();
             long limit = partition.replica().retentionLimit();
-            if (log.needsRetention(wallClockMs, limit)) {
-                partition
-                        .work()
-                        .pause(
-                                () -> deleted = log.deleteOldSegments(
-                                        wallClockMs,
-                                        limit,
-                                        partition.loop().ports().blocking()),
-                                this::done);
-            } else {
+            if (!log.needsRetention(wallClockMs, limit)) {
                 checked(before);
+            } else if (work.swapping()) {
+                work.betweenSwaps(() -> work.add(this), () -> {});
+            } else if (log.flushesOldestSegment()) {
+                work.pause(() -> deleted = log.expireSegments(wallClockMs, limit), this::done);
+            } else {
+                work.pauseAtOnce(() -> deleted = log.expireSegments(wallClockMs, limit), this::done);
             }
             return null;
         }
 
         private ReplicaEvent done() {
             SegmentLog log = partition.log();
+            if (deleted.segments() > 0) {
+                deleteFiles(log);
+            }
             DeletedSegments all = before == null ? deleted : before.and(deleted);
             if (deleted.segments() > 0
                     && log.needsRetention(wallClockMs, partition.replica().retentionLimit())) {
@@ -102,6 +104,15 @@ public final class LogUpkeep {
             damage.tell();
             return new ReplicaEvent.LogStartMoved(log.logStartOffset());
         }
+    }
+
+    private void deleteFiles(SegmentLog log) {
+        WorkOrder work = partition.work();
+        work.swap(() -> log.deleteExpired(partition.loop().ports().blocking()), problem -> {
+            if (problem != null) {
+                work.fail(problem);
+            }
+        });
     }
 
     /** @param deleted null if there was nothing to do */

@@ -115,7 +115,7 @@ final class LogWriter {
         overdue = false;
         FlushTask task = partition.log().flushTask();
         work.flush(
-                synced() ? partition.loop().syncs() : partition.loop().ports().blocking(),
+                synced() ? partition.loop().syncs() : partition.loop().ports().flushes(),
                 task::run,
                 problem -> flushed(task, problem));
     }

@@ -10,12 +10,14 @@ import java.util.concurrent.Executor;
 /**
  * What all partitions of a broker share outside their loops.
  *
- * @param blocking runs background syncs, and the blocking work that a partition pauses for
+ * @param blocking runs the blocking work that a partition pauses for
+ * @param flushes runs the syncs that nothing waits for
  * @param syncs runs the syncs that acknowledgements wait for
  * @param readers runs disk reads during which the partition continues
  */
 public record PartitionPorts(
         Executor blocking,
+        Executor flushes,
         Executor syncs,
         Executor readers,
         AlterPartitionSender alter,
@@ -25,6 +27,6 @@ public record PartitionPorts(
         ReadErrors readErrors) {
     public PartitionPorts(
             Executor blocking, Executor readers, AlterPartitionSender alter, LogStore logs, FailedPartitions failures) {
-        this(blocking, blocking, readers, alter, logs, failures, new ReplicationQuotas(), new ReadErrors());
+        this(blocking, blocking, blocking, readers, alter, logs, failures, new ReplicationQuotas(), new ReadErrors());
     }
 }

@@ -78,7 +78,7 @@ public final class PartitionReads {
 
         @Override
         public ReplicaEvent run() {
-            partition.work().pause(this::search, () -> null);
+            partition.work().pauseBesideFlush(this::search, () -> null);
             return null;
         }
 

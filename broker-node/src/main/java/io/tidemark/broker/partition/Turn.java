@@ -316,7 +316,7 @@ public final class Turn implements WorkOrder.Owner {
         writer.syncIfDue();
         SegmentLog log = partition.log();
         if (effect instanceof Effect.PersistEpochs persist) {
-            work.pause(() -> log.persistEpochs(persist.epochs()), () -> null);
+            work.pauseBesideFlush(() -> log.persistEpochs(persist.epochs()), () -> null);
         } else if (effect instanceof Effect.StoreCompleteFrom complete) {
             work.pause(() -> log.cleaned().completeFrom(log.logEndOffset(), complete.offset()), () -> null);
         } else if (effect instanceof Effect.SetAside aside) {
@@ -330,7 +330,7 @@ public final class Turn implements WorkOrder.Owner {
         } else if (effect instanceof Effect.Stage || effect instanceof Effect.StageFetched) {
             // The active segment is full.
             partition.wantAgain(effect);
-            work.pause(log::roll, () -> null);
+            work.pauseAtOnce(log::roll, () -> null);
         } else {
             throw new IllegalStateException("nothing carries out " + effect);
         }

@@ -8,6 +8,7 @@ import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.net.LogLines;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.ReplicationQuotas;
 import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogStartStore;
@@ -19,6 +20,7 @@ import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.broker.storage.scrub.ReadErrors;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -34,6 +36,8 @@ import org.apache.logging.log4j.Level;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** DeleteRecords and retention on the partitions of one loop, and what remains deleted after a power loss. */
 @Tag("core")
@@ -49,6 +53,9 @@ class LogUpkeepTest {
     private final List<PartitionHost> hosts = new ArrayList<>();
     private final List<String> answers = new ArrayList<>();
     private final List<String> deletions = new ArrayList<>();
+    /** The flushes in the background, which the disk has not finished. */
+    private final List<Runnable> flushes = new ArrayList<>();
+
     private final DiskRoom room = new DiskRoom(1_000);
     private int checkpoints;
     private int pauses;
@@ -71,10 +78,14 @@ class LogUpkeepTest {
         directory.startLoading();
         PartitionPorts ports = new PartitionPorts(
                 this::pause,
+                flushes::add,
+                Runnable::run,
                 Runnable::run,
                 null,
                 new LogStore(directory, ROOT, room, (log, problem) -> {}),
-                new NotedFailures());
+                new NotedFailures(),
+                new ReplicationQuotas(),
+                new ReadErrors());
         loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), ports);
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         for (int i = 0; i < PARTITIONS; i++) {
@@ -261,6 +272,86 @@ class LogUpkeepTest {
                     .endsWith("older than retention.ms=86400000; those from offset 10 on were written since the last"
                             + " check, with old timestamps");
         }
+    }
+
+    enum Interruption {
+        ROLL,
+        RETENTION,
+        NEW_LEADER_EPOCH,
+        SEARCH_BY_TIME
+    }
+
+    /** G2.8: on a busy disk a flush takes seconds. */
+    @ParameterizedTest
+    @EnumSource
+    void writesDoNotWaitForAFlush(Interruption interruption) {
+        PartitionHost host = flushingSecondSegment();
+        switch (interruption) {
+            case ROLL -> host.settings(TopicSettings.defaults(SETTINGS.withSegment(1, DAY_MS)));
+            case RETENTION -> host.upkeep().applyRetention(WRITTEN_MS + DAY_MS + 1);
+            case NEW_LEADER_EPOCH -> learn(host, ledInNextEpoch(host.id()));
+            case SEARCH_BY_TIME -> host.reads().lookUp(WRITTEN_MS, 20, (found, error) -> {});
+        }
+        write(host, WRITTEN_MS + 1);
+        assertThat(answers).last().isEqualTo("30");
+        assertThat(host.replica().logStart()).isEqualTo(interruption == Interruption.RETENTION ? 10 : 0);
+
+        flushes.remove(0).run();
+        turns(1);
+        assertThat(host.log().recoveryPoint()).isEqualTo(30);
+    }
+
+    /** G2.4: the flush would store index entries of a deleted segment. */
+    @Test
+    void segmentThatIsBeingFlushedIsDeletedAfterTheFlush() {
+        PartitionHost host = flushingSecondSegment();
+        host.upkeep().applyRetention(WRITTEN_MS + 2 * DAY_MS);
+        turns(3);
+        assertThat(host.log().logStartOffset()).isEqualTo(10);
+        flushes.remove(0).run();
+        turns(2);
+        assertThat(host.replica().logStart()).isEqualTo(30);
+    }
+
+    /** G2.4: each rename waits for the device. */
+    @Test
+    void partitionIsNotPausedWhileFilesAreRenamed() {
+        leadsWithRecords();
+        PartitionHost host = hosts.get(0);
+        List<Boolean> pausedAtRename = new ArrayList<>();
+        disk.faults((operation, path, bytes) -> {
+            if (operation == SimDisk.Operation.RENAME) {
+                pausedAtRename.add(host.paused());
+            }
+        });
+        host.upkeep().applyRetention(WRITTEN_MS + 2 * DAY_MS);
+        turns(2);
+        assertThat(pausedAtRename).containsExactly(false);
+    }
+
+    /** Returns a leader whose first segment is synced, and whose second, newer one is being flushed. */
+    private PartitionHost flushingSecondSegment() {
+        leadsWithRecords();
+        PartitionHost host = hosts.get(0);
+        host.settings(TopicSettings.defaults(SETTINGS.withSegment(1, DAY_MS).withFlushBytes(1)));
+        write(host, WRITTEN_MS + 1);
+        flushes.remove(0).run();
+        host.settings(TopicSettings.defaults(SETTINGS.withFlushBytes(1)));
+        turns(1);
+        write(host, WRITTEN_MS + 1);
+        assertThat(flushes).hasSize(1);
+        return host;
+    }
+
+    private static PartitionState ledInNextEpoch(PartitionId id) {
+        List<Integer> one = List.of(1);
+        return new PartitionState(
+                id, one, one, List.of(), List.of(), 1, 1, 1, false, List.of(), List.of(), Floor.NONE, List.of(), 1);
+    }
+
+    private void write(PartitionHost host, long timestamp) {
+        host.writes().produce(new WrittenBatch(10, timestamp, answers), (short) -1, nowMs + 1_000);
+        turns(3);
     }
 
     /** G2.7: retention goes on. */

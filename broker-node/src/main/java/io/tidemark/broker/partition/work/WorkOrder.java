@@ -14,7 +14,8 @@ import java.util.function.Consumer;
  *
  * <p>Work that may block runs on another thread and pauses the partition: everything else waits until it is done. A
  * {@link #flush} and a {@link #swap} run on other threads, too, but do not pause the partition. Blocking work waits for
- * both to end.
+ * both to end, unless it can run beside them: on a busy disk they take seconds, and a follower that is paused for so long
+ * leaves the ISR.
  *
  * <pre>
  *   Running  --hold, pause------&gt; Paused   --blocking work done--&gt; Running
@@ -78,6 +79,10 @@ public final class WorkOrder {
     private final ArrayDeque<Runnable> afterSwap = new ArrayDeque<>(0);
     /** Starts the blocking work that waits for the flush in progress; null if none waits. */
     private Runnable afterFlush;
+    /** True while blocking work runs beside a flush or a swap. The log belongs to its thread then. */
+    private boolean overtaking;
+    /** Ends the flush and the swap that were done during such work. */
+    private final ArrayDeque<Runnable> overtaken = new ArrayDeque<>(0);
 
     /**
      * @param loop runs tasks on the partition loop
@@ -103,6 +108,10 @@ public final class WorkOrder {
 
     public boolean flushing() {
         return flushing;
+    }
+
+    public boolean swapping() {
+        return swapping;
     }
 
     public void stop() {
@@ -256,6 +265,28 @@ public final class WorkOrder {
         onceFlushed(elsewhere(work, then));
     }
 
+    /** Like {@link #pause}, for work that neither disturbs a flush or a swap nor depends on its result. */
+    public void pauseAtOnce(Blocking work, Next then) {
+        hold();
+        overtaking = true;
+        beside(blocking, work, problem -> {
+            overtaking = false;
+            while (!overtaken.isEmpty()) {
+                overtaken.remove().run();
+            }
+            resume(problem, then);
+        });
+    }
+
+    /** Like {@link #pause}, for work that may run beside a flush, but not beside a swap. */
+    public void pauseBesideFlush(Blocking work, Next then) {
+        if (swapping) {
+            pause(work, then);
+        } else {
+            pauseAtOnce(work, then);
+        }
+    }
+
     /** Like {@link #pause}, on one of these threads, for work that touches no file and so waits for no flush. */
     public void compute(Executor threads, Blocking work, Next then) {
         hold();
@@ -305,18 +336,20 @@ public final class WorkOrder {
      */
     public void flush(Executor threads, Blocking sync, Consumer<Throwable> then) {
         flushing = true;
-        beside(threads, sync, problem -> {
+        behind(threads, sync, problem -> {
             flushing = false;
             endedBeside(problem, then);
         });
     }
 
-    /** Like {@link #flush}, for the replacement of sealed segments (G1.50). One swap at a time; a flush may run too. */
+    /**
+     * Like {@link #flush}, for the replacement (G1.50) or deletion (G2.4) of sealed segments. One swap at a time; a flush
+     * may run too.
+     */
     public void swap(Blocking swap, Consumer<Throwable> then) {
         swapping = true;
-        beside(blocking, swap, problem -> {
+        behind(blocking, swap, problem -> {
             swapping = false;
-
             endedBeside(problem, then);
             while (!swapping && !afterSwap.isEmpty()) {
                 afterSwap.remove().run();
@@ -335,6 +368,17 @@ public final class WorkOrder {
                     }
                 },
                 ifStopped);
+    }
+
+    /** Like {@link #beside}, but {@code then} may use the log: it waits for blocking work that has overtaken. */
+    private void behind(Executor threads, Blocking work, Consumer<Throwable> then) {
+        beside(threads, work, problem -> {
+            if (overtaking) {
+                overtaken.add(() -> then.accept(problem));
+            } else {
+                then.accept(problem);
+            }
+        });
     }
 
     private void endedBeside(Throwable problem, Consumer<Throwable> then) {

@@ -14,6 +14,8 @@ final class FlushProgress {
     private final OffsetIndex index;
     private volatile long recoveryPoint;
     private boolean underWay;
+    /** Base offset of the oldest segment of the flush that is under way. */
+    private long coveredFrom;
     /**
      * True if a file was created or replaced since the directory was last synced; a run before this one may have left
      * such a file.
@@ -45,6 +47,11 @@ final class FlushProgress {
         return underWay;
     }
 
+    /** True if a flush is under way that may sync this segment or store index entries of it. */
+    boolean covers(Segment segment) {
+        return underWay && segment.base() >= coveredFrom;
+    }
+
     /** See {@link SegmentLog#needsFlush}; {@code end} is the current one of the log. */
     boolean due(LogSettings.Flush limits, long end, AbortedTransactions aborted) {
         return !underWay
@@ -57,6 +64,7 @@ final class FlushProgress {
     FlushTask take(long end, long logStart, LogTransactions transactions, LogSettings settings) {
         Check.that(!underWay, "one flush of a log at a time");
         underWay = true;
+        coveredFrom = segments.holding(recoveryPoint).base();
         List<Segment> dirty = new ArrayList<>();
         if (recoveryPoint < end) {
             for (Segment segment : segments.from(recoveryPoint)) {

@@ -6,6 +6,7 @@ import io.tidemark.broker.storage.log.DeletedSegments.Reason;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -16,7 +17,7 @@ import java.util.concurrent.Executor;
  * negative one means no limit. It also rolls an active segment that has become too old (G1.5).
  *
  * <p>{@link #due} looks whether there is anything to do and does not block, so that a partition is paused for a
- * {@link #round} only if it changes something (G2.4).
+ * {@link #round} only if it changes something (G2.4). The syncs are left to {@link #deleteExpired}, which needs no pause.
  */
 final class LogRetention {
     /** Timestamps up to this far in the future are not reported, ms: by default brokers accept them from producers. */
@@ -27,13 +28,15 @@ final class LogRetention {
     private final SegmentLog log;
     private final SegmentList segments;
     private final OffsetIndex index;
+    private final FlushProgress flushes;
 
     private TimestampLookup.Found heldBy;
 
-    LogRetention(SegmentLog log, OffsetIndex index) {
+    LogRetention(SegmentLog log, OffsetIndex index, FlushProgress flushes) {
         this.log = log;
         this.segments = log.segments();
         this.index = index;
+        this.flushes = flushes;
     }
 
     /** The record from the future that keeps the log from becoming too old, as of the last round. */
@@ -49,8 +52,8 @@ final class LogRetention {
                 || fromFuture(nowMs, limit) != (heldBy != null);
     }
 
-    /** See {@link SegmentLog#deleteOldSegments}. */
-    DeletedSegments round(long nowMs, long limit, Executor beside) throws IOException {
+    /** See {@link SegmentLog#expireSegments}. */
+    DeletedSegments round(long nowMs, long limit) throws IOException {
         long from = segments.first().base();
         long before = segments.sizeInBytes();
         int deleted = 0;
@@ -62,18 +65,32 @@ final class LogRetention {
         date(segments.all(), nowMs);
         for (Reason reason = verdict(nowMs, limit); reason != null && deleted < MOST; reason = verdict(nowMs, limit)) {
             Segment oldest = segments.first();
+            if (flushes.covers(oldest)) {
+                break;
+            }
             if (oldest == segments.active()) {
                 log.roll();
             }
             log.raiseLogStart(segments.endOf(oldest, log.logEndOffset()));
-            segments.deleteFirst(beside);
-            index.deleteSegment(log.id(), oldest.base());
+            segments.expireFirst();
             deleted++;
             reasons.add(reason);
             date(segments.all(), nowMs);
         }
         heldBy = fromFuture(nowMs, limit) ? newestOf(segments.first()) : null;
         return new DeletedSegments(from, segments.first().base(), deleted, before - segments.sizeInBytes(), reasons);
+    }
+
+    /** See {@link SegmentLog#deleteExpired}. */
+    void deleteExpired(Executor beside) throws IOException {
+        List<Long> bases = segments.deleteExpired(beside);
+        for (long base : bases) {
+            index.deleteSegment(log.id(), base);
+        }
+        if (!bases.isEmpty()) {
+            index.deleteSnapshots(log.id(), 0, segments.first().base());
+            index.deleteAborted(log.id(), 0, segments.first().base());
+        }
     }
 
     /** Why the oldest segment is deleted; null if it is kept. */

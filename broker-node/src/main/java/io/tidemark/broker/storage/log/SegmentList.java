@@ -4,10 +4,12 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -26,6 +28,9 @@ final class SegmentList {
      * Concurrent, because a loop reads the size of a log for metrics while another thread rolls, cuts or deletes segments.
      */
     private final NavigableMap<Long, Segment> byBase;
+
+    /** Segments that have left the log, and whose files still have their names; oldest first. */
+    private final Queue<Segment> expired = new ArrayDeque<>(0);
 
     /** Segments that start below this offset have no memory index. */
     private long indexedFrom;
@@ -189,28 +194,36 @@ final class SegmentList {
         syncDirectory();
     }
 
+    /** Takes the first segment out of the log. Its file stays until {@link #deleteExpired}. */
+    void expireFirst() {
+        expired.add(byBase.pollFirstEntry().getValue());
+    }
+
     /**
-     * Takes the first segment out of the log, durably: a power loss can undo changes of names that are not synced, and
-     * would leave a gap if it undid this one but not the next. The file gets another name, because deleting a large
-     * file takes long: {@code beside} does that once nobody reads it any more, while the log goes on.
+     * Deletes the expired segments and returns their base offsets. Each is gone durably before the next: a power loss can
+     * undo changes of names that are not synced, and would leave a gap if it undid one but not the next. A file gets
+     * another name, because deleting a large file takes long: {@code beside} does that once nobody reads it any more.
      */
-    void deleteFirst(Executor beside) throws IOException {
-        Segment segment = first();
-        if (segment == newestSealed()) {
-            // The name of the other segment may be new. A power loss could keep this change and lose that name, and the
-            // empty log would begin at offset 0 again.
+    List<Long> deleteExpired(Executor beside) throws IOException {
+        List<Long> bases = expired.stream().map(Segment::base).toList();
+        if (!expired.isEmpty()) {
+            // The names of the remaining segments may be new. A power loss could keep the deletions and lose those
+            // names, and the empty log would begin at offset 0 again.
             syncDirectory();
         }
-        Path renamed = segment.path().resolveSibling(segment.path().getFileName() + DELETED);
-        if (disk.exists(renamed)) {
-            // The log was restarted at an offset that it had had before, and a reader still has the older file.
-            disk.delete(renamed);
+        while (!expired.isEmpty()) {
+            Segment segment = expired.element();
+            Path renamed = segment.path().resolveSibling(segment.path().getFileName() + DELETED);
+            if (disk.exists(renamed)) {
+                // The log was restarted at an offset that it had had before, and a reader still has the older file.
+                disk.delete(renamed);
+            }
+            // For readers that have a reference and have not opened the file yet.
+            segment.file();
+            disk.rename(segment.path(), renamed);
+            expired.remove().releaseThen(() -> deleteLater(renamed, beside));
         }
-        // For readers that have a reference and have not opened the file yet.
-        segment.file();
-        disk.rename(segment.path(), renamed);
-        byBase.remove(segment.base());
-        segment.releaseThen(() -> deleteLater(renamed, beside));
+        return bases;
     }
 
     /** Puts the file that a swap has written in the place of its originals; {@code beside} releases them. */
@@ -263,5 +276,8 @@ final class SegmentList {
             segment.release();
         }
         byBase.clear();
+        while (!expired.isEmpty()) {
+            expired.remove().release();
+        }
     }
 }

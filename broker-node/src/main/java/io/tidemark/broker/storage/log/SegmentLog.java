@@ -24,7 +24,7 @@ import java.util.concurrent.Executor;
  * {@code recoveryPoint <= logEnd} have been synced. After an IOException the log must not be used any more.
  */
 public final class SegmentLog {
-    /** Passed to {@link #deleteOldSegments} instead of the time: no segment is deleted for its age. */
+    /** Passed to {@link #expireSegments} instead of the time: no segment is deleted for its age. */
     public static final long NO_CLOCK = -1;
 
     private final PartitionId id;
@@ -82,7 +82,7 @@ public final class SegmentLog {
         this.flushes = new FlushProgress(id, segments, index, bounds.recoveryPoint());
         this.logStart = bounds.logStart();
         this.rolls = new RollRule(id, segments.active());
-        this.retention = new LogRetention(this, index);
+        this.retention = new LogRetention(this, index, flushes);
         this.cleaned = new CleanedLog(id, segments, index, reader, flushes, completeness);
         this.transactions = new LogTransactions(id, index, new ProducerStates());
     }
@@ -211,7 +211,7 @@ public final class SegmentLog {
         return nowMs != NO_CLOCK && rolls.tooOld(nowMs, segments.active(), settings.segments());
     }
 
-    /** Blocking: starts a new segment at the log end offset. No batch may be staged; a flush may be under way. */
+    /** Blocking: starts a new segment at the log end offset. No batch may be staged; a flush or a swap may be under way. */
     public void roll() throws IOException {
         checkNothingStaged();
         Segment old = segments.active();
@@ -480,7 +480,7 @@ public final class SegmentLog {
     // ---------------------------------------------------------------------------------------------- retention
 
     /**
-     * Raises the log start offset (R3.25; the caller ensures R3.13) and never lowers it. {@link #deleteOldSegments}
+     * Raises the log start offset (R3.25; the caller ensures R3.13) and never lowers it. {@link #expireSegments}
      * deletes the segments later.
      */
     public void raiseLogStart(long offset) {
@@ -496,7 +496,7 @@ public final class SegmentLog {
         producers().expire(nowMs, settings.producerIdExpirationMs());
     }
 
-    /** True if {@link #deleteOldSegments} would change anything. Does not block (G2.4). */
+    /** True if {@link #expireSegments} would change anything. Does not block (G2.4). */
     public boolean needsRetention(long nowMs, long limit) {
         return retention.due(nowMs, limit);
     }
@@ -506,28 +506,34 @@ public final class SegmentLog {
         return retention.heldBy();
     }
 
+    /** True if a flush is under way that keeps {@link #expireSegments} from taking any segment. */
+    public boolean flushesOldestSegment() {
+        return flushes.covers(segments.first());
+    }
+
     /**
-     * Blocking: deletes the oldest segments, durably: those wholly below the log start offset, and those wholly below
-     * {@code limit} that retention no longer keeps (R3.17). The active segment is rolled first if all its records go,
-     * and also if it has become too old (G1.5). No flush may be under way. There may be more to delete afterwards:
-     * a single call takes a limited time.
+     * Blocking, but waits for no sync: takes the oldest segments out of the log, those wholly below the log start
+     * offset, and those wholly below {@code limit} that retention no longer keeps (R3.17). The active segment is rolled
+     * first if all its records go, and also if it has become too old (G1.5). A flush may be under way; its segments
+     * stay. There may be more to take afterwards: a single call takes a limited time. {@link #deleteExpired} must follow
+     * before the log is truncated or a segment is replaced.
      *
      * @param nowMs wall clock, or {@link #NO_CLOCK}
      * @param limit the high watermark at a leader; 0 where only the log start offset counts
-     * @param beside deletes the files, while the log is used again
      */
-    public DeletedSegments deleteOldSegments(long nowMs, long limit, Executor beside) throws IOException {
+    public DeletedSegments expireSegments(long nowMs, long limit) throws IOException {
         checkNothingStaged();
-        Check.that(!flushes.underWay(), "segments are not deleted during a flush");
-        DeletedSegments deleted = retention.round(nowMs, limit, beside);
-        if (deleted.segments() > 0) {
-            // Only after the deletion: if the stored history started above the first segment, a crash would make
-            // recovery rebuild it.
-            persistEpochs(epochs.history());
-            index.deleteSnapshots(id, 0, segments.first().base());
-            index.deleteAborted(id, 0, segments.first().base());
-        }
-        return deleted;
+        return retention.round(nowMs, limit);
+    }
+
+    /**
+     * Deletes the segments that {@link #expireSegments} has taken, durably. Run it on a thread that may block; the log
+     * may be read, appended to, flushed and rolled meanwhile.
+     *
+     * @param beside frees the space of each file after its last reader
+     */
+    public void deleteExpired(Executor beside) throws IOException {
+        retention.deleteExpired(beside);
     }
 
     // ---------------------------------------------------------------------------------------------- time

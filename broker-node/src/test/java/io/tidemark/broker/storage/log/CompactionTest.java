@@ -209,7 +209,7 @@ class CompactionTest {
                 .seal()
                 .compact();
 
-        rig.log.deleteOldSegments(12, 3, Runnable::run);
+        LogRig.deleteOldSegments(rig.log, 12, 3, Runnable::run);
 
         assertThat(keyed.shape()).containsExactly("2-2 2:a=2");
     }

@@ -110,7 +110,7 @@ class CrashMatrixTest {
 
     private static void deleteBelow(CrashRig rig, long offset) throws IOException {
         rig.log().log.raiseLogStart(offset);
-        rig.log().log.deleteOldSegments(SegmentLog.NO_CLOCK, 0, Runnable::run);
+        LogRig.deleteOldSegments(rig.log().log, SegmentLog.NO_CLOCK, 0, Runnable::run);
     }
 
     private static void deleteRecords(CrashRig rig, long offset) throws IOException {

@@ -201,7 +201,7 @@ class DamagedSegmentTest {
         assertThat(rig.log.offsetForTimestamp(20, 99)).contains(new TimestampLookup.Found(24, 24, 1));
         assertThat(rig.log.offsetForTimestamp(5, 99)).contains(new TimestampLookup.Found(8, 8, 0));
         rig.log.settings(rig.settings.withRetention(-1, 1));
-        assertThat(rig.log.deleteOldSegments(1_000, 48, Runnable::run).segments())
+        assertThat(LogRig.deleteOldSegments(rig.log, 1_000, 48, Runnable::run).segments())
                 .isEqualTo(2);
     }
 

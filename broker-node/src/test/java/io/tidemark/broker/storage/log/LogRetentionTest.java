@@ -43,7 +43,7 @@ class LogRetentionTest {
     }
 
     private int retain(long nowMs) throws IOException {
-        return rig.log.deleteOldSegments(nowMs, ALL, Runnable::run).segments();
+        return LogRig.deleteOldSegments(rig.log, nowMs, ALL, Runnable::run).segments();
     }
 
     /** G2.1: their age counts from the check that found them sealed, whatever happens later. */
@@ -144,7 +144,7 @@ class LogRetentionTest {
         segments(0, 0);
         List<Runnable> beside = new ArrayList<>();
         ReadResult.Slice slice = rig.readSlice(1, ALL, 1, true);
-        rig.log.deleteOldSegments(5_000, ALL, beside::add);
+        LogRig.deleteOldSegments(rig.log, 5_000, ALL, beside::add);
         assertThat(rig.segmentFiles()).containsExactly("00000000000000000002.log");
         assertThat(beside).as("the second segment is being read").hasSize(1);
         beside.get(0).run();
@@ -172,7 +172,7 @@ class LogRetentionTest {
     @Test
     void nextStartDeletesTheFilesThatAreLeft() throws IOException {
         segments(0, 0);
-        rig.log.deleteOldSegments(5_000, ALL, task -> {});
+        LogRig.deleteOldSegments(rig.log, 5_000, ALL, task -> {});
         assertThat(waiting()).hasSize(2);
         rig.kill();
         rig.open(LogRig.sameBoot());
@@ -184,7 +184,7 @@ class LogRetentionTest {
     @Test
     void logThatWasRestartedAtTheSameOffsetIsDeletedAgain() throws IOException {
         segments(0);
-        rig.log.deleteOldSegments(5_000, ALL, task -> {});
+        LogRig.deleteOldSegments(rig.log, 5_000, ALL, task -> {});
         rig.log.truncateFullyAndStartAt(0);
         segments(0);
         assertThat(retain(5_000)).isEqualTo(1);

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /** One log on a real disk with a real index, and the ways in which its process can end. */
 public final class LogRig implements AutoCloseable {
@@ -66,6 +67,14 @@ public final class LogRig implements AutoCloseable {
         index.close();
         disk.delete(indexDirectory);
         index = RocksDbIndex.open(disk, indexDirectory);
+    }
+
+    /** Runs both steps of a round of retention. */
+    static DeletedSegments deleteOldSegments(SegmentLog log, long nowMs, long limit, Executor beside)
+            throws IOException {
+        DeletedSegments expired = log.expireSegments(nowMs, limit);
+        log.deleteExpired(beside);
+        return expired;
     }
 
     static LogRecovery.Known clean() {

@@ -67,7 +67,7 @@ class LogTransactionsTest {
     @Test
     void retentionMayPassTheStartOfATransaction() throws IOException {
         rig.write(HISTORY + "; seal").log.raiseLogStart(5);
-        rig.log.deleteOldSegments(SegmentLog.NO_CLOCK, 0, Runnable::run);
+        LogRig.deleteOldSegments(rig.log, SegmentLog.NO_CLOCK, 0, Runnable::run);
         rig.restart(Stop.ORDERLY, 11);
 
         assertThat(rig.index.aborted(LogRig.ID, 0, 99, 9)).hasSize(1);

@@ -68,7 +68,7 @@ class OlderSnapshotsTest {
     void producersOfDeletedSegmentsAreKept(int version) throws IOException {
         rig.write("2:x=0; 2:commit; 1:a=1; seal; 1:a=2; 1:abort");
         rig.log.raiseLogStart(3);
-        rig.log.deleteOldSegments(SegmentLog.NO_CLOCK, 0, Runnable::run);
+        LogRig.deleteOldSegments(rig.log, SegmentLog.NO_CLOCK, 0, Runnable::run);
 
         upgradeFrom(version);
 

@@ -167,7 +167,7 @@ class PowerLossTest {
         deletionCutShort(course, log -> {
             end[0] = log.logEndOffset();
             log.raiseLogStart(end[0]);
-            log.deleteOldSegments(SegmentLog.NO_CLOCK, 0, Runnable::run);
+            LogRig.deleteOldSegments(log, SegmentLog.NO_CLOCK, 0, Runnable::run);
         });
         assertThat(course.log.logEndOffset()).isEqualTo(end[0]);
     }

@@ -102,7 +102,7 @@ class RollRuleTest {
 
     private void retain(long nowMs) throws IOException {
         if (rig.log.needsRetention(nowMs, 0)) {
-            rig.log.deleteOldSegments(nowMs, 0, Runnable::run);
+            LogRig.deleteOldSegments(rig.log, nowMs, 0, Runnable::run);
         }
     }
 }

@@ -238,7 +238,8 @@ class SegmentLogTest {
         ReadResult.Slice slice = rig.readSlice(0, 8, 1 << 20, true);
         slice.slice().retain();
         rig.log.raiseLogStart(4);
-        assertThat(rig.log.deleteOldSegments(0, 8, Runnable::run).segments()).isEqualTo(1);
+        assertThat(LogRig.deleteOldSegments(rig.log, 0, 8, Runnable::run).segments())
+                .isEqualTo(1);
         assertThat(rig.segmentFiles()).containsExactly("00000000000000000004.log");
 
         assertThat(slice.slice().release()).isFalse();
@@ -260,7 +261,7 @@ class SegmentLogTest {
         rig.open(LogRig.clean());
         ReadResult.Cold cold = (ReadResult.Cold) rig.log.read(0, 8, 1 << 20, true);
         rig.log.raiseLogStart(4);
-        rig.log.deleteOldSegments(0, 8, Runnable::run);
+        LogRig.deleteOldSegments(rig.log, 0, 8, Runnable::run);
         cold.warm().run();
         assertThat(rig.segmentFiles()).containsExactly("00000000000000000004.log");
         assertThat(rig.log.read(0, 8, 1 << 20, true)).isInstanceOf(ReadResult.OutOfRange.class);
@@ -380,12 +381,14 @@ class SegmentLogTest {
         int size = (int) rig.log.sizeInBytes() / 6;
         rig.log.settings(FINE.withRetention(-1, 2L * size));
 
-        assertThat(rig.log.deleteOldSegments(0, 0, Runnable::run).segments())
+        assertThat(LogRig.deleteOldSegments(rig.log, 0, 0, Runnable::run).segments())
                 .as("nothing is known to be committed")
                 .isZero();
-        assertThat(rig.log.deleteOldSegments(0, 7, Runnable::run).segments()).isEqualTo(1);
+        assertThat(LogRig.deleteOldSegments(rig.log, 0, 7, Runnable::run).segments())
+                .isEqualTo(1);
         assertThat(rig.log.logStartOffset()).isEqualTo(4);
-        assertThat(rig.log.deleteOldSegments(0, 24, Runnable::run).segments()).isEqualTo(3);
+        assertThat(LogRig.deleteOldSegments(rig.log, 0, 24, Runnable::run).segments())
+                .isEqualTo(3);
         assertThat(rig.log.logStartOffset()).isEqualTo(16);
         assertThat(rig.log.epochs()).isEqualTo(EpochHistory.of(4, 16, 5, 20));
         assertThat(rig.index.entries(LogRig.ID, 0)).isEmpty();
@@ -399,14 +402,16 @@ class SegmentLogTest {
         rig.log.roll();
         rig.append(0, Batches.batch(2, 0, 2, 5000));
 
-        assertThat(rig.log.deleteOldSegments(1101, 4, Runnable::run).segments())
+        assertThat(LogRig.deleteOldSegments(rig.log, 1101, 4, Runnable::run).segments())
                 .as("101 is just young enough")
                 .isZero();
-        assertThat(rig.log.deleteOldSegments(1102, 4, Runnable::run).segments()).isEqualTo(1);
-        assertThat(rig.log.deleteOldSegments(9000, 3, Runnable::run).segments())
+        assertThat(LogRig.deleteOldSegments(rig.log, 1102, 4, Runnable::run).segments())
+                .isEqualTo(1);
+        assertThat(LogRig.deleteOldSegments(rig.log, 9000, 3, Runnable::run).segments())
                 .as("above the high watermark")
                 .isZero();
-        assertThat(rig.log.deleteOldSegments(9000, 4, Runnable::run).segments()).isEqualTo(1);
+        assertThat(LogRig.deleteOldSegments(rig.log, 9000, 4, Runnable::run).segments())
+                .isEqualTo(1);
         assertThat(rig.log.logStartOffset()).isEqualTo(4);
         assertThat(rig.segmentFiles()).containsExactly("00000000000000000004.log");
         rig.append(1, 2);
