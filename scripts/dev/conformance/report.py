@@ -14,7 +14,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 YARDSTICK = HERE / "kafka-4.3.1.txt"
 STORED = HERE / "tidemark.txt"
 ROOT = HERE.parent.parent.parent
-PAGE = ROOT / "docs" / "CONFORMANCE.md"
+PAGE = ROOT / "docs" / "internals" / "kafka-tests.md"
 REASON_CHARACTERS = 160
 
 Result = collections.namedtuple("Result", "outcome reason")
