@@ -20,9 +20,9 @@ while [[ $# -gt 0 ]]; do
     *) die "unknown argument $1 (--help explains)" ;;
   esac
 done
-# Only the scripts that operate a cluster; the others need the sources or are for tests.
+# Only the scripts that operate and drill a cluster; the others need the sources or are for tests.
 SCRIPTS=(class-archives.sh cluster.sh commands.sh lib.sh hosts.sh deploy.sh roll.sh secure.sh metadata-log.sh log.sh
-  tidemark.sh)
+  tidemark.sh drill.sh)
 
 version=$(sed -n 's#^  <version>\(.*\)</version>$#\1#p' "$ROOT/pom.xml" | head -n 1)
 [[ -n $version ]] || die "cannot find the version in $ROOT/pom.xml"
@@ -33,47 +33,45 @@ mkdir -p "$(dirname "$out")"
 work=$(mktemp -d "$(dirname "$out")/.dist.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 top=$work/tidemark-$version
-mkdir -p "$top/bin" "$top/lib" "$top/config" "$top/docs"
+mkdir -p "$top/bin/drill" "$top/lib" "$top/config"
 
 for script in "${SCRIPTS[@]}"; do
   cp -p "$ROOT/scripts/$script" "$top/bin/"
 done
-cp "$ROOT"/config/*.conf "$ROOT"/config/*.properties "$ROOT"/config/*.xml "$ROOT"/config/*.yml \
+cp -p "$ROOT"/scripts/drill/*.py "$top/bin/drill/"
+cp -R "$ROOT"/config/drills "$ROOT"/config/*.conf "$ROOT"/config/*.properties "$ROOT"/config/*.xml "$ROOT"/config/*.yml \
   "$top/config/"
 # The scripts are in bin in the tarball.
 moved=()
 for script in "${SCRIPTS[@]}"; do
   moved+=(-e "s#scripts/${script//./\\.}#bin/$script#g")
 done
-for page in CONCEPTS OPERATIONS QUORUM METRICS METADATA-LOG FROM-KAFKA; do
-  sed "${moved[@]}" "$ROOT/docs/$page.md" >"$top/docs/$page.md"
+# Every page keeps its path, so that the links between pages and the paths in messages resolve.
+cp -R "$ROOT/docs" "$top/"
+(cd "$ROOT" && find ./*.md docs broker-node/*.md metadata-quorum/*.md -name '*.md') | while IFS= read -r page; do
+  mkdir -p "$(dirname "$top/$page")"
+  sed "${moved[@]}" "$ROOT/$page" >"$top/$page"
 done
 cp "$ROOT/LICENSE" "$top/"
-cat >"$top/README.md" <<README
-# Tidemark $version
+# The README's first steps need the sources, so the tarball has its own.
+cat >"$work/first-steps" <<STEPS
 
-A replicated log that speaks the Kafka wire protocol. This is what runs it: bin, lib and config. It needs a JDK of 17 or
-later and bash.
+This is the package of Tidemark $version. It needs a JDK of 17 or later and bash.
 
     bin/cluster.sh format && bin/cluster.sh up      # three controllers and three brokers on this machine
     bin/cluster.sh status
     bin/cluster.sh bootstrap                        # the address for Kafka's clients and tools, which are not in here
     bin/cluster.sh down
+    bin/drill.sh run leader-killed                  # kills a leader under load, and counts what was lost
 
-Each script in bin answers --help. config/*.properties explain every key; config/*.conf are inventories;
-config/prometheus-alerts.yml has alerts.
+Each script in bin answers --help. If a page names a script that is not in bin, the script is in the source tree.
 
-- docs/CONCEPTS.md: replicas, high watermark, leader epoch, ELR, metadata log, with drawings
-- docs/OPERATIONS.md: several machines, restarts in turn, replacing what broke
-- docs/QUORUM.md: members of the quorum and how they change, and the way out of a lost majority
-- docs/METRICS.md: the HTTP port of every node, metrics, readiness, early warnings
-- docs/FROM-KAFKA.md: node files, topics and data of Kafka, and the keys that have no effect here
-- docs/METADATA-LOG.md: the metadata log tool, its JSON, what is kept and for how long
-
-If a page names a script that is not in bin, the script is in the source tree.
-
-Licensed under the Apache License 2.0 (LICENSE).
-README
+STEPS
+awk 'NR == FNR { steps = steps $0 "\n"; next }
+  /^## / { replaced = $0 == "## Install, run and test" }
+  /^## / || !replaced { print }
+  /^## / && replaced { printf "%s", steps }' "$work/first-steps" "$top/README.md" >"$work/README.md"
+mv "$work/README.md" "$top/"
 
 # Copies one entry of the class path to lib: a jar, a folder of jars (DIR/*), or a folder of classes, which becomes a
 # jar.

@@ -26,7 +26,7 @@
 # A drill starts its own cluster in its own directory. It refuses steps that would destroy what it must keep: a majority
 # of the controllers, a replica in the ISR or ELR of each partition, and their data. When a drill ends, also with
 # Ctrl-C, it removes its processes, networks, mounts and files. Drills that cut or impair networks, slow disks or change
-# clocks need root and some packages; the error names what is missing. docs/DRILLS.md describes the files and the
+# clocks need root and some packages; the error names what is missing. docs/operating/drills.md describes the files and the
 # reports.
 #
 # Exit status: 0 all promises held, 1 one did not, 2 a bad file or wrong usage, 3 the drill could not be completed.
@@ -92,6 +92,7 @@ if [[ -n $cluster_id$inventory$cluster_data$force ]]; then
   [[ -z $secure ]] || usage_error "--secure is for a new cluster; a running cluster is used as it is, secured or not"
 fi
 [[ -z $secure || $target == tidemark ]] || usage_error "--secure is not for --target $target"
+[[ $target == tidemark || -e $ROOT/scripts/kafka.sh ]] || usage_error "--target $target needs the source tree"
 
 files=()
 case $command in
@@ -220,7 +221,7 @@ run_drill() {
   # The clients' log, which is full of errors about stopped nodes, goes to a file beside the nodes' logs.
   "$JAVA" -Xmx512m -XX:+UseSerialGC "-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" \
     "-Dtidemark.log.dir=$work/$name/cluster/logs/runner" -cp "$CLASS_PATH" io.tidemark.drill.run.DrillMain \
-    --scripts "$ROOT/scripts" --work "$work/$name" --report "$report" ${secure:+"$secure"} \
+    --scripts "$(cd "$(dirname "$0")" && pwd -P)" --work "$work/$name" --report "$report" ${secure:+"$secure"} \
     ${kafka[@]+"${kafka[@]}"} ${taken[@]+"${taken[@]}"} "$1" &
   # Runs in the background, because a shell in "wait" handles signals at once.
   client=$!

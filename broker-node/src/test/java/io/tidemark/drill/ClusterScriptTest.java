@@ -725,8 +725,7 @@ class ClusterScriptTest {
         Path unpacked = Files.createDirectory(folder.resolve("unpacked"));
         run(Map.of(), "-c", "tar -xzf '" + tarball + "' -C '" + unpacked + "' --strip-components=1");
         Pattern name = Pattern.compile("(docs|bin|scripts|config)/[A-Za-z0-9-]+\\.(md|sh|properties|conf)");
-        for (String page : List.of(
-                "README", "docs/CONCEPTS", "docs/OPERATIONS", "docs/QUORUM", "docs/METRICS", "docs/METADATA-LOG")) {
+        for (String page : List.of("docs/reference/metrics", "docs/reference/metadata-log", "docs/reference/drills")) {
             for (String line : Files.readAllLines(unpacked.resolve(page + ".md"))) {
                 Matcher names = name.matcher(line);
                 while (names.find()) {
