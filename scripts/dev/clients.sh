@@ -7,7 +7,7 @@
 #
 #   --install         only installs the clients of other languages, and what else the tests need
 #                     (scripts/dev/test-software.sh)
-#   --out FILE        where the table goes (default docs/CLIENTS.md)
+#   --out FILE        where the table goes (default docs/internals/clients.md)
 #   --omit CLIENT,... leaves out kcat, confluent-kafka, kafka-python, kafkajs or java-3
 #   --newer-python DIR
 #                     also runs the transactions and the logins with the kafka-python in DIR, the parent of its folder
@@ -15,14 +15,14 @@
 #   --newer-librdkafka DIR
 #                     also runs the logins with kcat and the librdkafka.so.1 in DIR, such as that of conda-forge
 #
-# docs/CLIENTS.md is made with the last two options.
+# docs/internals/clients.md is made with the last two options.
 #
 # The tests RealClientsTest, SecuredClientsTest and TlsScanTest do the work; their exit status is this script's.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 
-out=$ROOT/docs/CLIENTS.md
+out=$ROOT/docs/internals/clients.md
 omit=
 newer=
 librdkafka=

@@ -6,7 +6,7 @@
 #
 #   --flink           runs Flink too, which is left out by default
 #   --only PROGRAM    spring, spring-transactions, streams, connect, mirror or flink; may be given more than once
-#   --out FILE        runs all programs and writes the table of results to FILE (docs/ECOSYSTEM.md is made so)
+#   --out FILE        runs all programs and writes the table of results to FILE (docs/internals/libraries.md is made so)
 #   --inventory FILE  another cluster than config/local-3x3.conf; it is started in a temporary directory and removed
 #   --keep DIR        where logs go (default: target/ecosystem)
 #
@@ -135,7 +135,7 @@ table() {
   cat <<END
 # Libraries on top of Kafka's clients, against Tidemark
 
-Made by \`scripts/dev/ecosystem.sh --out docs/ECOSYSTEM.md\`. Each library runs unmodified in a small program
+Made by \`scripts/dev/ecosystem.sh --out docs/internals/libraries.md\`. Each library runs unmodified in a small program
 (\`scripts/dev/ecosystem\`) whose input grows by 1,000 records a second, against three brokers and topics with three
 replicas. Every record carries a number, so that one that is lost, repeated or out of order is noticed. "Again" counts
 repetitions where at-least-once allows them. Exactly-once output is read with \`read_committed\`; such a run also fails

@@ -33,7 +33,7 @@
 # log.durability, and with flush.messages=1 for the topic; --count seeds each (100). Prints a table of what was lost.
 # The exit status is 1 if a simulation found a violation, such as a loss without an unclean election.
 #
-# explore: runs every order of events of a small cluster, breadth first, within bounds (docs/internals/simulation.md). Prints the
+# explore: runs every order of events of a small cluster, breadth first, within bounds (docs/internals/exploration.md). Prints the
 # number of states, their depth, and whether some are left. If a promise is broken, prints the shortest way there as a
 # scenario, with exit status 1. With mutants: does this for the planted faults whose patches contain "explore:" and
 # bounds. Bounds that begin with the word "transactions" explore transactions instead of replication.

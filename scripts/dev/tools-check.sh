@@ -6,7 +6,7 @@
 # Without --bootstrap it starts a cluster of its own (config/local-3x3.conf, other ports with --inventory FILE) in a
 # temporary directory and removes it. The tools write to topics and groups whose names begin with "tools-".
 #
-#   --out FILE        writes the table of results to FILE (docs/TOOLS.md is made so)
+#   --out FILE        writes the table of results to FILE (docs/internals/tools.md is made so)
 #   --only WORD       only the rows whose tool or purpose contains WORD. The rows about transactions depend on each
 #                     other: "--only transactions" runs all of them
 #   --inventory FILE  for the own cluster
@@ -77,7 +77,7 @@ reason() {
 }
 
 # row EXPECTED PATTERN PURPOSE TOOL ARGUMENTS...
-# EXPECTED is "works" (exit status 0 and PATTERN in the output, or no error there if PATTERN is empty), "not yet"
+# EXPECTED is "works" (exit status 0 and PATTERN in the output, or no error there if PATTERN is empty), "refused"
 # (PATTERN, the error that a user sees, is in the output), or "endless" (works, and runs until it is stopped). The
 # variable "input" has the tool's input, and "absent" a pattern that must not be in the output.
 input=
@@ -103,8 +103,8 @@ row() {
     result=works
   elif [[ $status -eq 124 && $found == yes && $expected == endless ]]; then
     result=works
-  elif [[ $status -ne 124 && $found == yes && $expected == "not yet" ]]; then
-    result="not yet"
+  elif [[ $status -ne 124 && $found == yes && $expected == "refused" ]]; then
+    result="refused"
     detail=$(reason "$work/output")
   else
     result=FAILED
@@ -226,7 +226,7 @@ if [[ -z $only || transactions == *"$only"* ]]; then
   row works '' "delete the topic for transactions" topics "${server[@]}" --delete --topic "$ledger"
   only=$only_before
 fi
-row "not yet" 'No Authorizer' "list ACLs" acls "${server[@]}" --list
+row "refused" 'No Authorizer' "list ACLs without an authorizer" acls "${server[@]}" --list
 # This tool wants to create a topic of that name.
 [[ -n $only && compatibility != *"$only"* ]] \
   || "$ROOT/scripts/kafka.sh" topics "${server[@]}" --delete --if-exists --topic newtopic >/dev/null 2>&1 || true
@@ -237,8 +237,9 @@ table() {
   cat <<END
 # Kafka's command-line tools against Tidemark
 
-Made by \`scripts/dev/tools-check.sh --out docs/TOOLS.md\`, which fails if a row is not what the script expects. The tools are
-Kafka's own, version $(sed -n 's/.*<kafka.version>\(.*\)<\/kafka.version>.*/\1/p' "$ROOT/scripts/kafka-tools/pom.xml"), run by \`scripts/kafka.sh TOOL\`. "Not yet" shows the error that a user sees.
+Made by \`scripts/dev/tools-check.sh --out docs/internals/tools.md\`, which fails if a row is not what the script expects. The tools are
+Kafka's own, version $(sed -n 's/.*<kafka.version>\(.*\)<\/kafka.version>.*/\1/p' "$ROOT/scripts/kafka-tools/pom.xml"), run by \`scripts/kafka.sh TOOL\`. The cluster has no authorizer, so it refuses requests
+about ACLs, as Kafka does. [Kafka's own tests](kafka-tests.md) run the tool for ACLs on a cluster that has one.
 
 | tool | what for | result | remark |
 | --- | --- | --- | --- |

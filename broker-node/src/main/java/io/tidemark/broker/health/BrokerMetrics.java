@@ -162,7 +162,7 @@ public final class BrokerMetrics implements MetricSource {
 
     private void replicas(List<PartitionFigures> all, int neverOpened, MetricSink sink) {
         long failed = neverOpened + count(all, PartitionFigures::failed);
-        // Partitions fail one by one; the directory counts as offline as soon as one has.
+        // An I/O error ends the broker (R7.23), so this counts the faults of single partitions (R7.24).
         sink.gauge(MetricName.of("kafka.log", "LogManager", "OfflineLogDirectoryCount"), failed > 0 ? 1 : 0);
         sink.gauge(replicas("PartitionCount"), all.size());
         sink.gauge(replicas("LeaderCount"), count(all, PartitionFigures::leads));

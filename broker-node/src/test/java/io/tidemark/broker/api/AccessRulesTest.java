@@ -1,9 +1,13 @@
 package io.tidemark.broker.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.reflect.Reflection;
 import io.tidemark.broker.security.access.Rights;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -13,9 +17,18 @@ import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The row of U3.5 whose field exists only in a version that Kafka marks as unstable. */
 @Tag("core")
 class AccessRulesTest {
+    @Test
+    void manualNamesEveryApiThatHasARule() throws IOException {
+        String page = Files.readString(Path.of("../docs/reference/access.md"));
+        assertThat(ApiKeys.values())
+                .filteredOn(api -> catchThrowable(() -> AccessRules.of(api)) == null)
+                .isNotEmpty()
+                .allSatisfy(api -> assertThat(page).containsPattern("(?m)^\\| [^|]*\\b" + api.name + "\\b"));
+    }
+
+    /** The field of this row of U3.5 exists only in a version that Kafka marks as unstable. */
     @Test
     void twoPhaseCommitNeedsItsOwnRightBesideWrite() {
         assertThat(refusal(AclOperation.WRITE)).isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);

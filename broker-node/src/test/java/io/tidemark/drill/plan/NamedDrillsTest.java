@@ -8,11 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the drills in config/drills can be read, and that docs/DRILLS.md lists their promises. */
+/** Checks that the drills in config/drills can be read. */
 @Tag("core")
 class NamedDrillsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -25,18 +24,8 @@ class NamedDrillsTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void promiseIsDocumented(Path file) throws IOException {
+    void drillCanBeReadAndHasTheNameOfItsFile(Path file) throws IOException {
         Drill drill = DrillReader.read(file.toString(), Files.readString(file));
         assertThat(file.getFileName()).hasToString(drill.name() + ".yaml");
-        assertThat(Files.readString(ROOT.resolve("docs/DRILLS.md")))
-                .contains("| `" + drill.name() + "` | " + drill.promise().strip() + " |");
-    }
-
-    @Test
-    void noOtherPromiseIsDocumented() throws IOException {
-        String documented = Files.readString(ROOT.resolve("docs/DRILLS.md"));
-        String promises =
-                documented.substring(documented.indexOf("## What each promises"), documented.indexOf("## A file"));
-        assertThat(promises.lines().filter(line -> line.startsWith("| `"))).hasSize(files().size());
     }
 }

@@ -76,12 +76,4 @@ class TopicKeysTest {
                     .contains(" void " + test[1] + "(", shown.getKey());
         }
     }
-
-    @Test
-    void thePageAboutMovingHasTheTable() throws IOException {
-        List<String> table = KAFKAS.stream()
-                .map(key -> "| `" + key + "` | " + TopicKeys.documentation(key) + " |")
-                .toList();
-        assertThat(Files.readAllLines(Path.of("..", "docs", "FROM-KAFKA.md"))).containsSubsequence(table);
-    }
 }

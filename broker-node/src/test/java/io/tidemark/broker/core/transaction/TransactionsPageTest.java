@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks that each test that docs/TRANSACTIONS.md names for a sentence exists. */
+/** Checks that each test that docs/internals/transaction-tests.md names for a sentence exists. */
 @Tag("core")
 class TransactionsPageTest {
     private static final Pattern CITED = Pattern.compile("`(\\w+Test)#(\\w+)`");
 
     @Test
     void citedTestsExist() throws IOException {
-        List<MatchResult> cited = CITED.matcher(Files.readString(Path.of("../docs/TRANSACTIONS.md")))
+        List<MatchResult> cited = CITED.matcher(Files.readString(Path.of("../docs/internals/transaction-tests.md")))
                 .results()
                 .toList();
         List<Path> sources;

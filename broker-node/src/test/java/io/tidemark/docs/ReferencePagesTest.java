@@ -1,0 +1,101 @@
+package io.tidemark.docs;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.config.GroupKeys;
+import io.tidemark.drill.plan.Drill;
+import io.tidemark.drill.plan.DrillReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks that the generated parts of docs/reference agree with the code, or rewrites them. */
+@Tag("core")
+class ReferencePagesTest {
+    private static final String REWRITE = "tidemark.docs.rewrite";
+    private static final Tree REFERENCE = new Tree(Tree.SOURCES.root().resolve("docs/reference"));
+    private static final Pattern PART = Pattern.compile("(?s)<!-- generated: ([\\w-]+) -->\n.*?<!-- end -->");
+
+    private static final List<String> SCRIPTS = List.of(
+            "quickstart.sh",
+            "cluster.sh",
+            "tidemark.sh",
+            "kafka.sh",
+            "metadata-log.sh",
+            "log.sh",
+            "drill.sh",
+            "dist.sh");
+
+    private static final Map<String, Supplier<String>> PARTS = Map.of(
+            "commands", () -> SCRIPTS.stream().map(ScriptHelp::section).collect(joining("\n")),
+            "node-keys", KeyTables::ofAllNodes,
+            "controller-keys", KeyTables::ofControllers,
+            "broker-keys", KeyTables::ofBrokers,
+            "group-keys", () -> Table.code(GroupKeys.names()) + "\n",
+            "topic-keys", KeyTables::ofTopics,
+            "idle-topic-keys", KeyTables::ofTopicsWithoutEffect,
+            "idle-keys", KeyTables::ofNodesWithoutEffect,
+            "drills", ReferencePagesTest::drills);
+
+    static Stream<String> pages() {
+        return REFERENCE.filesEndingIn(".md").stream()
+                .filter(page -> PART.matcher(Tree.read(page)).find())
+                .map(REFERENCE::name);
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void pageAgreesWithTheCode(String name) throws IOException {
+        Path page = REFERENCE.root().resolve(name);
+        String fresh = PART.matcher(Tree.read(page))
+                .replaceAll(part -> Matcher.quoteReplacement("<!-- generated: %s -->\n\n%s\n<!-- end -->"
+                        .formatted(part.group(1), PARTS.get(part.group(1)).get())));
+        if (Boolean.getBoolean(REWRITE)) {
+            Files.writeString(page, fresh);
+        }
+        assertThat(page)
+                .as("%s is stale; run: mvn -Dtest=ReferencePagesTest -D%s=true test", name, REWRITE)
+                .hasContent(fresh);
+    }
+
+    @Test
+    void everyPartIsOnOnePage() {
+        assertThat(REFERENCE.filesEndingIn(".md").stream()
+                        .flatMap(page -> PART.matcher(Tree.read(page)).results())
+                        .map(part -> part.group(1)))
+                .containsExactlyInAnyOrderElementsOf(PARTS.keySet());
+    }
+
+    /** CustomaryMetricsTest checks the other direction with a running node. */
+    @Test
+    void everyListedMetricIsInTheCode() {
+        String code = Tree.SOURCES.filesEndingIn(".java").stream()
+                .filter(file -> Tree.SOURCES.name(file).contains("/src/main/"))
+                .map(Tree::read)
+                .collect(joining());
+        assertThat(MetricsPage.metrics())
+                .isNotEmpty()
+                .filteredOn(metric -> !code.contains('"' + metric.name() + '"'))
+                .isEmpty();
+    }
+
+    private static String drills() {
+        Table table = new Table("drill", "promise");
+        for (Path file : new Tree(Tree.SOURCES.root().resolve("config/drills")).filesEndingIn(".yaml")) {
+            Drill drill = DrillReader.read(file.toString(), Tree.read(file));
+            table.row(Table.code(drill.name()), drill.promise().strip());
+        }
+        return table.toString();
+    }
+}
