@@ -12,7 +12,7 @@
 #                     prepares the data directories of all nodes, once, before the first start. Also for a controller
 #                     that lost its directory: it joins again when it starts. This is refused while another controller
 #                     is down, because committed metadata could be lost. --from-image is for a lost majority: all
-#                     controllers start from an image that metadata-log.sh export has saved (docs/QUORUM.md)
+#                     controllers start from an image that metadata-log.sh export has saved (docs/operating/controllers.md)
 #   up                starts all nodes that are not running and waits until they are ready
 #   down              stops all nodes (SIGTERM, a controlled shutdown) and waits for them as long as they make progress;
 #                     kills a node that makes none for TIDEMARK_STOP_TIMEOUT_S
@@ -64,7 +64,7 @@
 #   logs N [-f]       the last lines of a node's log; -f follows it
 #   copy-log N TOPIC PARTITION DIR  copies the files of a partition from broker N to DIR/TOPIC-PARTITION on this machine
 #   run N             one node of this machine in the foreground, for a service manager
-#   unit N            prints a systemd unit for a node of this machine (docs/OPERATIONS.md)
+#   unit N            prints a systemd unit for a node of this machine (docs/operating/deploy.md)
 #   bootstrap         prints the brokers' addresses, for --bootstrap-server
 #   controllers       prints the controllers, as in controller.quorum.voters
 #   brokers           prints the brokers in the same way
@@ -72,11 +72,11 @@
 #   rpc               prints the transport of the quorum, grpc or netty
 #   cluster-id        prints the cluster's id
 #   directory N       prints where a node keeps its data
-#   health-address N  prints the address of a node's port for health and metrics (docs/METRICS.md)
+#   health-address N  prints the address of a node's port for health and metrics (docs/operating/monitoring.md)
 #
 # The inventory is TIDEMARK_INVENTORY, and if that is not set config/local-3x3.conf, which explains the format. DIR is
 # data/NAME for an inventory NAME.conf. DIR holds the nodes' generated properties, process ids, logs and data. Nodes on
-# other machines have theirs there; docs/OPERATIONS.md explains what such a machine needs. --dry-run prints the commands
+# other machines have theirs there; docs/operating/deploy.md explains what such a machine needs. --dry-run prints the commands
 # and runs none of them. Each command first names the cluster that it is for: on standard error if its output is for
 # programs.
 #
@@ -812,7 +812,7 @@ lost_its_log() {
 require_may_join() {
   local answer
   answer=$(quorum_main may-join "$1") || die "controller $1 is not formatted: it has no log, and this cluster has been" \
-    "started before. See above; if a majority of the controllers is lost, see docs/QUORUM.md (format --from-image)"
+    "started before. See above; if a majority of the controllers is lost, see docs/operating/controllers.md (format --from-image)"
   [[ $answer == member ]] || die "controller $1 is not a member of the quorum; to add it: $(hint quorum add "$1")"
 }
 

@@ -147,7 +147,7 @@ unit_text() {
 # Made by cluster.sh for node $1 (${role[$1]}); changes belong into a drop-in (systemctl edit).
 [Unit]
 Description=Tidemark ${role[$1]} $1
-Documentation=file:${program%/*/*}/docs/OPERATIONS.md
+Documentation=file:${program%/*/*}/docs/operating/deploy.md
 Wants=network-online.target
 After=network-online.target
 StartLimitIntervalSec=300

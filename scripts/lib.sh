@@ -160,7 +160,7 @@ jvm_options() {
   JVM_OPTIONS+=("-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" "-Dtidemark.log.dir=$2")
 }
 
-# The file that keeps 32 MB of a node's disk for its next start (docs/OPERATIONS.md).
+# The file that keeps 32 MB of a node's disk for its next start (docs/operating/storage.md).
 RESERVE=disk.reserve
 
 # Makes room on the disk for the start of a node with the data directory $1 and the temporary folder $2: removes the

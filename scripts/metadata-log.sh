@@ -14,7 +14,7 @@
 #   verify             checksums, order, chain, invariants, snapshots, and whether the controllers agree
 #
 # A POINT is a time (10:42, 12:03:04.120, 2026-11-30T12:03:04, or -5m for five minutes ago) or an index. COMMAND --help
-# shows all options; --json prints JSON. docs/METADATA-LOG.md explains everything.
+# shows all options; --json prints JSON. docs/reference/metadata-log.md explains everything.
 #
 # Where it reads:
 #   by default         any running controller of the inventory that cluster.sh takes (TIDEMARK_INVENTORY); if none runs,
@@ -33,7 +33,7 @@
 # Exit status: 0 done and no damage found, 1 damage found or the command failed, 2 wrong usage.
 #
 # Environment: JAVA_HOME; TIDEMARK_TOOL_HEAP_OPTS (-Xmx1g); TIDEMARK_CLASSPATH to run other classes
-# than the built jars; TIDEMARK_OPERATOR for the certificate that a secured quorum asks for (docs/QUORUM.md).
+# than the built jars; TIDEMARK_OPERATOR for the certificate that a secured quorum asks for (docs/operating/own-certificates.md).
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"

@@ -8,11 +8,11 @@
 #
 # standalone formats a directory if it does not exist and starts a node with both roles in it (default data/standalone).
 #   Clients connect to 127.0.0.1:P (default 9092); the controller uses port P+1, health and metrics port P+1000
-#   (docs/METRICS.md). Topics have one replica. Its log is DIR/logs/node.log. FILE is used instead of
+#   (docs/operating/monitoring.md). Topics have one replica. Its log is DIR/logs/node.log. FILE is used instead of
 #   config/standalone.properties; its directory and its ports are replaced as above.
 #
 # random-uuid, format and start take the place of Kafka's kafka-storage.sh and kafka-server-start.sh, and take their
-#   options and node files (docs/FROM-KAFKA.md). "format --help" explains its options. The node's own log is in LOG_DIR.
+#   options and node files (docs/kafka/migration.md). "format --help" explains its options. The node's own log is in LOG_DIR.
 #
 # A node stays in the foreground, but for -daemon; Ctrl-C or SIGTERM stops it.
 #

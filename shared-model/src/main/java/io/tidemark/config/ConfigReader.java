@@ -263,7 +263,8 @@ public final class ConfigReader {
             }
         }
         if (!idle.isEmpty()) {
-            warnings.add("these keys have no effect on this node (docs/FROM-KAFKA.md): " + String.join(", ", idle));
+            warnings.add("these keys have no effect on this node (docs/reference/kafka-keys.md): "
+                    + String.join(", ", idle));
         }
         if (!unknown.isEmpty()) {
             warnings.add("unknown keys: " + String.join(", ", unknown));

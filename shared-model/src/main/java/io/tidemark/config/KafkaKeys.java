@@ -78,7 +78,8 @@ public final class KafkaKeys {
         Key.Type type = words.contains("secret") ? Key.Type.PASSWORD : Key.Type.STRING;
         if (reason.equals(SECURITY_GROUP)) {
             Set<NodeRole> roles = Set.of(NodeRole.values());
-            String sentence = "As in Kafka, but only the node's own file can set it (docs/SECURITY.md).";
+            String sentence =
+                    "As in Kafka, but only the node's own file can set it (docs/operating/own-certificates.md).";
             SECURITY.put(name, new Key(name, type, null, null, List.of(), roles, Key.Change.NEVER, null, sentence));
         } else if (!reason.isEmpty()) {
             Key.Change change = words.contains("dynamic") ? Key.Change.BROKER : Key.Change.NEVER;

@@ -40,9 +40,10 @@ public record Listeners(List<Listener> bound, List<Listener> advertised, String 
             SecurityProtocol protocol = protocols.getOrDefault(name, SecurityProtocol.PLAINTEXT);
             used.putIfAbsent(protocol, name);
             if (protocol.logsIn()) {
-                reader.problem("listener.security.protocol.map: the controllers' listener " + name
-                        + " has the protocol " + protocol
-                        + ", but that port knows nodes by their certificates; use SSL (docs/SECURITY.md)");
+                reader.problem(
+                        "listener.security.protocol.map: the controllers' listener " + name
+                                + " has the protocol " + protocol
+                                + ", but that port knows nodes by their certificates; use SSL (docs/operating/own-certificates.md)");
             }
         }
         if (used.size() > 1) {

@@ -61,6 +61,6 @@ public final class OpenPorts {
                 ? Optional.empty()
                 : Optional.of("other machines can reach " + String.join(", ", names)
                         + " without encryption or authentication; allow only those that need it"
-                        + " (docs/OPERATIONS.md, \"Who may reach a node\")");
+                        + " (docs/operating/production.md#network)");
     }
 }

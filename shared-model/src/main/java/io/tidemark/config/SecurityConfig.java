@@ -64,7 +64,7 @@ public record SecurityConfig(Map<String, String> values, Optional<String> quorum
         } else if (quorumListener.isEmpty()) {
             reader.problem(AUTHORIZER + ": everyone who reaches the controllers' plain port could change the access"
                     + " lists; map controller.listener.names to SSL in listener.security.protocol.map on all nodes, or"
-                    + " run 'cluster.sh secure' (docs/SECURITY.md)");
+                    + " run 'cluster.sh secure' (docs/operating/security.md)");
         }
         boolean given = reader.all().keySet().stream()
                 .anyMatch(key -> SecurityKeys.find(key).isPresent());

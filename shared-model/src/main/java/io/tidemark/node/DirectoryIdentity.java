@@ -24,7 +24,7 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
 
     /** The remedy for a lost identity. No other file tells to which node the data belongs. */
     private static final String REMEDY =
-            ". It cannot be rebuilt from the data; docs/OPERATIONS.md explains how to write it again";
+            ". It cannot be rebuilt from the data; docs/operating/storage.md explains how to write it again";
 
     private static final int META_VERSION = 1;
     private static final int FORMAT_VERSION = 1;

@@ -103,7 +103,7 @@ final class HealthGate implements AutoCloseable {
         return Page.Answer.text(
                         401,
                         "this page needs " + need + "; tools find both through " + Operator.VARIABLE
-                                + " (docs/METRICS.md)\n")
+                                + " (docs/operating/own-certificates.md)\n")
                 .with("WWW-Authenticate", BEARER.strip());
     }
 

@@ -91,7 +91,7 @@ public final class Operator {
                                     + " needs a valid certificate operator-NAME of the nodes' issuer and that issuer"
                                     + " as its trust store, and the node's certificate must name " + address.host()
                             : address + " speaks TLS; set " + VARIABLE + " to a properties file with the ssl.* keys of"
-                                    + " an operator's certificate (docs/QUORUM.md)");
+                                    + " an operator's certificate (docs/operating/own-certificates.md)");
         }
         return language == PortLanguage.PLAIN && usedTls ? Optional.of(plain(address)) : Optional.empty();
     }

@@ -98,7 +98,7 @@ class ConfigReaderTest {
         assertThat(BrokerConfig.from(reader).nodeId()).isEqualTo(1);
         assertThat(reader.warnings())
                 .containsExactly(
-                        "these keys have no effect on this node (docs/FROM-KAFKA.md):"
+                        "these keys have no effect on this node (docs/reference/kafka-keys.md):"
                                 + " listener.name.plaintext.delegation.token.max.lifetime.ms, num.io.threads,"
                                 + " quorum.election.timeout.min.ms",
                         "unknown keys: cruise.control.password, max.request.size");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("core")
 class OpenPortsTest {
     private static final String PAGE =
-            " without encryption or authentication; allow only those that need it (docs/OPERATIONS.md, \"Who may"
+            " without encryption or authentication; allow only those that need it (docs/operating/production.md, \"Who may"
                     + " reach a node\")";
 
     private static ConfigReader reader(Map<String, String> more) {

@@ -148,7 +148,7 @@ class NodeDirectoryTest {
         for (byte[] damaged :
                 List.of(new byte[0], Arrays.copyOf(whole, whole.length / 2), new byte[whole.length], garbage)) {
             Files.write(meta, damaged);
-            assertRefused(path, meta + " ", "damaged", "docs/OPERATIONS.md explains how to write it again");
+            assertRefused(path, meta + " ", "damaged", "docs/operating/storage.md explains how to write it again");
         }
     }
 

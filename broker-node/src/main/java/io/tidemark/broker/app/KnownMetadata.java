@@ -39,7 +39,7 @@ final class KnownMetadata {
 
     private static final String FORGOTTEN =
             "the controllers started with empty metadata and would delete this broker's data. Nothing was deleted."
-                    + " Stop the controllers; docs/QUORUM.md explains how to restore the metadata, and what to do"
+                    + " Stop the controllers; docs/operating/controllers.md explains how to restore the metadata, and what to do"
                     + " with ";
     private static final Pattern FORM = Pattern.compile(
             "recovery=(\\S*) index=(-?\\d{1,18})(?: history=(\\p{XDigit}{16}))?" + "(?: entry=(\\p{XDigit}{64}))?\\s*");
@@ -155,7 +155,7 @@ final class KnownMetadata {
                             ? ", but these controllers have a different history, and "
                             : ", but the controllers were restored from a snapshot at index " + shared
                                     + " and lost all later changes, and ")
-                    + "this broker may hold data that they do not know. See docs/QUORUM.md on what to do with "
+                    + "this broker may hold data that they do not know. See docs/operating/controllers.md on what to do with "
                     + directory;
         }
         if (!told.equals(followed)) {
@@ -226,7 +226,7 @@ final class KnownMetadata {
         return "this broker has received metadata up to index " + index + ", but the controllers "
                 + (there == EntryAt.State.BEYOND_END ? "have fewer entries" : "have a different entry there")
                 + ": they were started with empty metadata or restored from an older copy, and would delete data that"
-                + " they do not know. Nothing was deleted. Restore the newest data of the controllers; docs/QUORUM.md"
+                + " they do not know. Nothing was deleted. Restore the newest data of the controllers; docs/operating/controllers.md"
                 + " explains how, and what else can be done with "
                 + directory;
     }

@@ -68,7 +68,7 @@ final class SecuredListeners implements MetricSource {
         }
         if (!problems.isEmpty()) {
             close();
-            throw new ConfigException("listeners (docs/SECURITY.md)", problems);
+            throw new ConfigException("listeners (docs/operating/own-certificates.md)", problems);
         }
     }
 

@@ -73,7 +73,7 @@ final class ExplanationText {
                     case KEPT ->
                         "no other in-sync replica is known to have them, or the cluster still needs this one."
                                 + " Consumers that read these offsets get CORRUPT_MESSAGE; all others are served."
-                                + " Bring the other replicas in sync; docs/OPERATIONS.md explains what to do if there"
+                                + " Bring the other replicas in sync; docs/operating/storage.md explains what to do if there"
                                 + " are none";
                     case LEAVING ->
                         "broker " + damage.other()

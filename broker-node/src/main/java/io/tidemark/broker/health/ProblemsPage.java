@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 public final class ProblemsPage implements Page {
     private static final String KEPT =
             "; another replica failed in the same way shortly before, so the controllers move its role to no further"
-                    + " replica. See docs/OPERATIONS.md";
+                    + " replica. See docs/operating/troubleshooting.md";
 
     private final int brokerId;
     private final Supplier<ClusterImage> image;

@@ -44,7 +44,7 @@ public record SetAsideReport(SetAsideRecords records) {
     private static String words(SetAsideRecords.Range range) {
         return "the records of " + range.log() + " at the " + range.offsets()
                 + " may have been acknowledged, but the leader lacks them. They were set aside in " + range.directory()
-                + "; produce them again if they are needed, then delete that directory. See docs/OPERATIONS.md";
+                + "; produce them again if they are needed, then delete that directory. See docs/operating/backup.md";
     }
 
     private static Map<String, Object> json(SetAsideRecords.Range range) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Reads a drill from YAML; docs/DRILLS.md describes the format. Throws PlanException with the line of the mistake. */
+/** Reads a drill from YAML; docs/reference/drill-files.md describes the format. Throws PlanException with the line of the mistake. */
 public final class DrillReader {
     private static final int MOST_NODES = 9;
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** Shows the outcome of a drill as JSON, for programs; docs/DRILLS.md describes the fields. */
+/** Shows the outcome of a drill as JSON, for programs; docs/reference/drill-reports.md describes the fields. */
 public final class JsonReport {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Transactions of Kafka's Java client on a real cluster. At {@code transaction.version} 2 it is a new client, at 1 an
- * old one. docs/TRANSACTIONS.md cites these tests.
+ * old one. docs/internals/transaction-tests.md cites these tests.
  */
 @Tag("cluster")
 class TransactionsTest {

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Writes a list of moves as a scenario: each as its command of docs/SCENARIOS.md, followed by what it has changed. */
+/** Writes a list of moves as a scenario: each as its command of docs/internals/scenarios.md, followed by what it has changed. */
 final class Story {
     /** Index of a scenario's first entry after the set-up. */
     private static final int FIRST_ENTRY = 20;

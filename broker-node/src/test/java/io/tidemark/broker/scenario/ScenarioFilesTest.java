@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Runs every scenario file and compares the output with the expected one; see docs/SCENARIOS.md. */
+/** Runs every scenario file and compares the output with the expected one; see docs/internals/scenarios.md. */
 @Tag("core")
 class ScenarioFilesTest {
     private static final Path DIRECTORY = Path.of("src/test/resources/io/tidemark/broker/scenario");

@@ -29,7 +29,7 @@ public final class Scenarios {
      * Runs commands and returns the text of a scenario file with their output.
      *
      * @param head comment lines without the leading {@code #}; the first has number and claim
-     * @param blocks commands that share one output; see docs/SCENARIOS.md
+     * @param blocks commands that share one output; see docs/internals/scenarios.md
      */
     public static String write(List<String> head, List<List<String>> blocks) {
         StringBuilder text = new StringBuilder();

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Lists the verbs of scenarios with their arguments and options; docs/SCENARIOS.md describes each. */
+/** Lists the verbs of scenarios with their arguments and options; docs/internals/scenarios.md describes each. */
 final class Verbs {
     private static final int MANY = Integer.MAX_VALUE;
 

@@ -1,5 +1,5 @@
 # What the alerts in public collections for Kafka ask for, as far as they read metrics of brokers and controllers that
-# Tidemark has. docs/METRICS.md names what to use instead of the others.
+# Tidemark has. docs/operating/monitoring.md names what to use instead of the others.
 groups:
   - name: customary
     rules:

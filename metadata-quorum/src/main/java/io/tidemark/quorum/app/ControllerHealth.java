@@ -81,7 +81,7 @@ final class ControllerHealth {
 
     private String lost() {
         return "its directory " + directory + " is gone: the controller runs, but cannot start again. Replace it:" + " "
-                + ClusterCommand.of("quorum replace " + server.nodeId()) + " (docs/QUORUM.md)";
+                + ClusterCommand.of("quorum replace " + server.nodeId()) + " (docs/operating/controllers.md)";
     }
 
     /** {@link NodeFacts} of a controller. */

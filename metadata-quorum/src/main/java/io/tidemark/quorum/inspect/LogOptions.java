@@ -51,7 +51,7 @@ final class LogOptions {
             description = "show this help")
     private boolean help;
 
-    @Option(names = "--json", description = "print JSON (docs/METADATA-LOG.md has the schema)")
+    @Option(names = "--json", description = "print JSON (docs/reference/metadata-log-json.md has the schema)")
     private boolean json;
 
     @Spec(Spec.Target.MIXEE)

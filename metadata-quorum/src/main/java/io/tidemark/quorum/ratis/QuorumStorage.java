@@ -122,7 +122,7 @@ final class QuorumStorage {
         if (lost || !first && Files.size(mark) > 0 && !joining(directory) && !remembers(root)) {
             throw new DirectoryException(
                     directory + " has lost its metadata log (" + root.getFileName() + (lost ? "" : "/*/" + MEMORY)
-                            + " is missing): restore it, or replace the controller (docs/QUORUM.md)");
+                            + " is missing): restore it, or replace the controller (docs/operating/controllers.md)");
         }
         Files.createDirectories(root);
         UnsharedStart.forget(root);

@@ -241,7 +241,7 @@ public final class StatusMain implements Callable<Integer> {
                                 null,
                                 "its directory is missing. Replace it: "
                                         + ClusterCommand.of("quorum replace "
-                                                + result.controller().id()) + " (docs/QUORUM.md)")
+                                                + result.controller().id()) + " (docs/operating/controllers.md)")
                         : result)
                 .toList();
     }

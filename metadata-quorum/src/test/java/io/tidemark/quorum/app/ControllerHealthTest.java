@@ -123,7 +123,7 @@ class ControllerHealthTest {
                 assertThat(get(node, "/problems").body())
                         .startsWith(
                                 "its directory " + folder + " is gone: the controller runs, but cannot start again.")
-                        .contains("cluster.sh quorum replace 101 (docs/QUORUM.md)");
+                        .contains("cluster.sh quorum replace 101 (docs/operating/controllers.md)");
             } finally {
                 Files.move(moved, folder);
             }

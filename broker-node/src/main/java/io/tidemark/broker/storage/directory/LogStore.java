@@ -135,7 +135,7 @@ public final class LogStore {
     public void setAside(LogName name, SegmentLog log, long offset, String reason) throws IOException {
         SetAsideRecords.Range range = directory.keepRecords(name, log, offset);
         LOG.error(
-                "[{}] the leader lacks the {}, which may have been acknowledged: {}. They were set aside in {}; see docs/OPERATIONS.md",
+                "[{}] the leader lacks the {}, which may have been acknowledged: {}. They were set aside in {}; see docs/operating/backup.md",
                 name,
                 range.offsets(),
                 reason,
