@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.fuzz.TestSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,8 +46,8 @@ class RandomFaultsTest {
 
     @Test
     void acknowledgedRecordsSurviveAndReplicasEndIdentical(@TempDir Path root) throws Exception {
-        long seed = Long.getLong("tidemark.faults.seed", System.nanoTime());
-        Random random = new Random(seed);
+        Random random = new Random(TestSeed.of("RandomFaultsTest"));
+        String seed = TestSeed.option();
         List<String> course = new ArrayList<>();
         Map<String, String> settings = Map.of("broker.session.timeout.ms", "1000", "num.network.threads", "2");
         try (BrokerCluster cluster = new BrokerCluster(root, 3, 3, 1_000, settings)) {
@@ -62,9 +63,9 @@ class RandomFaultsTest {
             awaitMoreAcks(100);
             stop.set(true);
             writer.join();
-            assertThat(refused).as("seed %d, %s", seed, course).isEmpty();
+            assertThat(refused).as("%s, %s", seed, course).isEmpty();
             awaitAllInSync(cluster);
-            assertThat(read(cluster)).as("seed %d, %s", seed, course).isEqualTo(new HashMap<>(acked));
+            assertThat(read(cluster)).as("%s, %s", seed, course).isEqualTo(new HashMap<>(acked));
             assertThat(cluster.fatal()).isEmpty();
             for (int id = 1; id <= 3; id++) {
                 cluster.stop(id);
@@ -72,10 +73,10 @@ class RandomFaultsTest {
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 byte[] first = log(cluster, 1, partition);
                 assertThat(log(cluster, 2, partition))
-                        .as("seed %d, %s", seed, course)
+                        .as("%s, %s", seed, course)
                         .isEqualTo(first);
                 assertThat(log(cluster, 3, partition))
-                        .as("seed %d, %s", seed, course)
+                        .as("%s, %s", seed, course)
                         .isEqualTo(first);
             }
         }

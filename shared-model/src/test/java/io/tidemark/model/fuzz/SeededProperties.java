@@ -1,0 +1,23 @@
+package io.tidemark.model.fuzz;
+
+import net.jqwik.api.lifecycle.AroundPropertyHook;
+import net.jqwik.api.lifecycle.PropagationMode;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
+import net.jqwik.api.lifecycle.PropertyExecutor;
+import net.jqwik.api.lifecycle.PropertyLifecycleContext;
+
+/** Gives the {@link TestSeed} to every jqwik property that names no seed. jqwik finds this hook as a service. */
+public final class SeededProperties implements AroundPropertyHook {
+    @Override
+    public PropagationMode propagateTo() {
+        return PropagationMode.ALL_DESCENDANTS;
+    }
+
+    @Override
+    public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
+        if (context.attributes().seed().isEmpty()) {
+            context.attributes().setSeed(Long.toString(TestSeed.of(context.extendedLabel())));
+        }
+        return property.execute();
+    }
+}
