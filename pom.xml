@@ -27,8 +27,11 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Which rings of tests run (CONTRIBUTING.md): one, or several as in -Drings='core|cluster'. -->
     <rings>core|cluster|machine</rings>
-    <!-- How often a failed test of real processes may run again. CI sets it, and lists the tests that needed it. -->
-    <rings.reruns>0</rings.reruns>
+    <!-- Two JVMs run tests at the same time, because most tests of clusters wait more than they work. -->
+    <tests.forks>2</tests.forks>
+    <!-- One of Ratis' assertions ends a controller that applies a command whose first attempt it had refused as a leader.
+         Nodes run without assertions. -->
+    <tests.jvm>-Xmx1g -XX:+UseSerialGC -da:org.apache.ratis.server.impl.RetryCacheImpl</tests.jvm>
 
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.1.2</rocksdb.version>
@@ -51,6 +54,7 @@
     <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.10.1</jqwik.version>
     <archunit.version>1.5.1</archunit.version>
+    <commonmark.version>0.27.1</commonmark.version>
     <jazzer.version>0.30.0</jazzer.version>
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.103.0</palantir.version>
@@ -259,7 +263,7 @@
               <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-sources/.*</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -275,13 +279,12 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- Of Ratis' assertions one is wrong: it ends a follower that applies a command whose first attempt it had, as a leader for a
-                 moment, failed itself. Nodes run without. -->
-            <argLine>-Xmx1g -XX:+UseSerialGC -da:org.apache.ratis.server.impl.RetryCacheImpl</argLine>
-            <!-- Most tests of clusters wait more than they work. -->
-            <forkCount>2</forkCount>
-            <!-- The same on every file system, and the long ones are not the last. -->
-            <runOrder>alphabetical</runOrder>
+            <!-- Most tests end before the work of the optimizing compiler pays off, and it would take a core from them. -->
+            <argLine>${tests.jvm} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine>
+            <forkCount>${tests.forks}</forkCount>
+            <!-- The same on every file system. The last classes in this order are short, so both JVMs end together. -->
+            <runOrder>reversealphabetical</runOrder>
+            <systemPropertiesFile>${project.build.directory}/seed.properties</systemPropertiesFile>
             <systemPropertyVariables>
               <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <!-- To replay inputs, fuzz tests need no instrumentation, which takes many seconds and slows all tests after them. -->
@@ -304,8 +307,7 @@
                 <goal>test</goal>
               </goals>
               <configuration>
-                <groups>!core &amp; (${rings})</groups>
-                <rerunFailingTestsCount>${rings.reruns}</rerunFailingTestsCount>
+                <groups>!core &amp; !simulation &amp; (${rings})</groups>
               </configuration>
             </execution>
           </executions>
@@ -392,21 +394,44 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <inherited>false</inherited>
         <executions>
+          <execution>
+            <!-- Random tests draw from the commit's id (TestSeed), so a second run of a commit gets the same input. -->
+            <id>seed</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <target xmlns:if="ant:if">
+                <available property="seed.git" file="git" filepath="${env.PATH}"/>
+                <exec if:set="seed.git" executable="git" dir="${project.basedir}" outputproperty="seed.commit" errorproperty="seed.error" resultproperty="seed.status">
+                  <arg line="rev-parse --short=12 HEAD"/>
+                </exec>
+                <condition property="tidemark.seed" value="${seed.commit}" else="tidemark">
+                  <equals arg1="${seed.status}" arg2="0"/>
+                </condition>
+                <mkdir dir="${project.build.directory}"/>
+                <echo file="${project.build.directory}/seed.properties">tidemark.seed=${tidemark.seed}</echo>
+                <echo level="info">Random tests run with -Dtidemark.seed=${tidemark.seed}</echo>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <!-- A ring that does not exist has no tests, and the build would succeed without any. -->
             <id>check-rings</id>
+            <inherited>false</inherited>
             <phase>validate</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
               <target>
-                <fail message="-Drings=${rings}: expected core, cluster or machine, or several of them as in 'core|cluster'">
+                <fail message="-Drings=${rings}: expected core, cluster, machine or long, or several of them as in 'core|cluster'">
                   <condition>
                     <not>
-                      <matches string="${rings}" pattern="^(core|cluster|machine)([|](core|cluster|machine))*$"/>
+                      <matches string="${rings}" pattern="^(core|cluster|machine|long)([|](core|cluster|machine|long))*$"/>
                     </not>
                   </condition>
                 </fail>
@@ -436,7 +461,8 @@
             <goals>
               <goal>check</goal>
             </goals>
-            <phase>process-sources</phase>
+            <!-- Not earlier: it would add a fifth to "mvn test", and to the build that the scripts run. -->
+            <phase>pre-integration-test</phase>
           </execution>
         </executions>
       </plugin>

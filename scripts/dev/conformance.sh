@@ -6,7 +6,7 @@
 #
 #   --target kafka    against Kafka itself, under the same runner: the yardstick
 #   --only CLASS      only this class, by its full or its simple name; may be given more than once
-#   --ci              only the classes of conformance/ci.txt; where a test no longer passes, its class gets a second try
+#   --ci              only the classes of conformance/ci.txt; a failed class runs again only if .ci/unsteady.txt names it
 #   --store           puts the outcome into conformance/kafka-4.3.1.txt (target kafka), or conformance/tidemark.txt and
 #                     docs/CONFORMANCE.md (target tidemark); lines of classes that were not run stay
 #   --keep DIR        where results and logs go (default: target/conformance)
@@ -135,9 +135,9 @@ for class in $classes; do
   run_class "$class"
 done
 if [[ $mode == ci ]]; then
-  # Kafka's tests wait for fixed times, which a busy machine can exceed.
   for class in $("$HERE"/report.py --target "$target" --mode lost --results "$results"); do
-    echo "second try: $class"
+    awk -v class="$class" '$1 == class { found = 1 } END { exit !found }' "$ROOT/.ci/unsteady.txt" || continue
+    echo "unsteady, runs again: $class"
     run_class "$class"
   done
 fi

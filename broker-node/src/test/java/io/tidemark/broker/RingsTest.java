@@ -33,7 +33,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
  */
 @Tag("cluster")
 class RingsTest {
-    private static final Set<String> RINGS = Set.of("core", "cluster", "machine");
+    private static final Set<String> RINGS = Set.of("core", "cluster", "machine", "long");
 
     /** A folder or a jar: "mvn verify" packs the tests of a module before it runs those of the next one. */
     private static final Pattern TESTS = Pattern.compile(".*(/test-classes/|-tests\\.jar!).*");
@@ -121,8 +121,7 @@ class RingsTest {
             }
         }
         rings.values().removeIf(Set::isEmpty);
-        assertThat(rings.values())
-                .contains(Set.of(Set.of("core")), Set.of(Set.of("cluster")), Set.of(Set.of("machine")));
+        assertThat(RINGS).allSatisfy(ring -> assertThat(rings).containsValue(Set.of(Set.of(ring))));
         assertThat(rings)
                 .allSatisfy((name, ring) -> assertThat(ring)
                         .as("@Tag of %s: one of %s", name, RINGS)

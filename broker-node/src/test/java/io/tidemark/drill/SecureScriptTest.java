@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Secures a cluster that has data, and operates it (U7.1, U7.2, U7.4). The broker is on this machine. The controller is
  * on a machine that only a stand-in for ssh reaches, and whose name only Java resolves.
  */
-@Tag("machine")
+@Tag("long")
 class SecureScriptTest {
     private static final Path SCRIPTS = Path.of("../scripts").toAbsolutePath().normalize();
 

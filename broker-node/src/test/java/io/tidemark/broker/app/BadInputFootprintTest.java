@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
  * afterwards the nodes hold what they held before, have complained about once a second, and a producer and a consumer
  * have not noticed.
  */
-@Tag("cluster")
+@Tag("long")
 class BadInputFootprintTest {
     private static final String SERVED = "served";
     private static final String VICTIM = "victim";

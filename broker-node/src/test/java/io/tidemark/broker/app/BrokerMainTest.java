@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the broker as a process of its own on hosts that lack something it needs. */
-@Tag("machine")
+@Tag("long")
 class BrokerMainTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int ID = 7;

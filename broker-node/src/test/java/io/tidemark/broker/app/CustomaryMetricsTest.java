@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The metrics that public dashboards and alerts for Kafka read, from /metrics and from the usual exporter. */
-@Tag("cluster")
+@Tag("long")
 class CustomaryMetricsTest {
     private static final String RULES = "jmx-exporter.yaml";
     private static final String BYTES_IN = "kafka_server_brokertopicmetrics_bytesin_total";

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers whose controllers were made anew from an image. */
-@Tag("cluster")
+@Tag("long")
 class LostMajorityTest {
     @TempDir
     private Path root;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node files for Kafka, with the commands that take the place of Kafka's. */
-@Tag("cluster")
+@Tag("long")
 class NodeFilesTest {
     @TempDir
     private Path folder;

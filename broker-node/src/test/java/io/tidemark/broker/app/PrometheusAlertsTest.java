@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A real Prometheus raises the alerts that Tidemark ships, and those of public collections for Kafka, in a cluster that
  * is brought into each state. Skipped without Prometheus.
  */
-@Tag("machine")
+@Tag("long")
 class PrometheusAlertsTest {
     private static final String SHIPPED = "prometheus-alerts.yml";
     private static final String CUSTOMARY = "customary-alerts.yml";

@@ -54,7 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attacks on a secured broker that are judged by its memory and by its log. */
-@Tag("cluster")
+@Tag("long")
 class SecuredAttacksTest {
     private static final long MAX_GROWTH = 64 << 20;
     private static final String PASSWORD = "hunter2hunter2";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One node each on six machines that only ssh reaches: network namespaces with an address and an sshd of their own. Skipped
  * where there is no sshd or no namespace can be made.
  */
-@Tag("machine")
+@Tag("long")
 class SixHostsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path SCRIPTS = ROOT.resolve("scripts");

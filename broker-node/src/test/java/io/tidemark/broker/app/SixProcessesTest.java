@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operator's way: six processes through scripts/cluster.sh, killed, stopped and replaced under a producer. */
-@Tag("cluster")
+@Tag("long")
 class SixProcessesTest {
     private static final String TOPIC = ProcessCluster.TOPIC;
 

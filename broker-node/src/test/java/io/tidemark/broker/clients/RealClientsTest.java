@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code tidemark.clients.table} names a file for the tables of client and feature; {@code scripts/dev/clients.sh}
  * makes {@code docs/CLIENTS.md} so.
  */
-@Tag("machine")
+@Tag("long")
 class RealClientsTest {
     private static final int RECORDS = 10_000;
     private static final int STEADY = 1_500;

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clients in other languages log in over TLS in every way, at a broker whose ACLs allow only their user (U8.3, U2.6).
  * The system property {@code tidemark.clients.secured-table} names a file for this part of {@code docs/CLIENTS.md}.
  */
-@Tag("machine")
+@Tag("long")
 class SecuredClientsTest {
     private static final String USER = "shop";
     private static final String PASSWORD = "open-sesame";

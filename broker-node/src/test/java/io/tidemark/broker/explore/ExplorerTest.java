@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
+@Tag("simulation")
 class ExplorerTest {
     private static final long ALL = 1_000_000;
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks with sslscan that no port has an old version of TLS, a weak cipher suite or renegotiation (U1.4, U8.3). */
-@Tag("machine")
+@Tag("long")
 class TlsScanTest {
     private static final Pattern ENABLED = Pattern.compile("(?m)^(\\S+) +enabled$");
     private static final Pattern ACCEPTED = Pattern.compile("(?m)^(?:Preferred|Accepted) +\\S+ +\\d+ bits +(\\S+)");

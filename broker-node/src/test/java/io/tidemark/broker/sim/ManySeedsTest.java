@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The fixed set of seeds, which takes minutes; scripts/dev/sim.sh runs more of them. */
 @Tag("cluster")
+@Tag("simulation")
 class ManySeedsTest {
     private static final int SEEDS_A_BLOCK = 25;
 

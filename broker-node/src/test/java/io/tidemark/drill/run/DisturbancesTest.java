@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks with a socket, a file and a clock that the faults of running nodes really take effect. Each test is skipped if
  * its software is missing ({@link TestSoftware}).
  */
-@Tag("machine")
+@Tag("long")
 class DisturbancesTest {
     private static final Path PROGRAMS =
             Path.of("..", "scripts", "drill").toAbsolutePath().normalize();

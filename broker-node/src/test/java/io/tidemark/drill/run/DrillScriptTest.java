@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operator's way: a drill by its script, on a small cluster of real processes. */
-@Tag("machine")
+@Tag("long")
 class DrillScriptTest {
     private static final Path SCRIPT =
             Path.of("..", "scripts", "drill.sh").toAbsolutePath().normalize();

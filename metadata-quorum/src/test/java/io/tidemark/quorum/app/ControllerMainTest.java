@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The controller in a process of its own. */
-@Tag("cluster")
+@Tag("long")
 class ControllerMainTest {
     private static final long PATIENCE_S = 60;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The core has no I/O, threads, clock, randomness, logger or third-party types, and no static state. */
-@Tag("core")
+@Tag("cluster")
 class CoreIsPureTest {
     private static final String[] ALLOWED = {
         "io.tidemark.quorum.core",

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * that still fails; {@code -Ddifferential.seed=N} runs only that seed. {@code -Ddifferential.lists=N} runs more lists,
  * for changes of the controller's rules.
  */
-@Tag("core")
+@Tag("cluster")
 class DifferentialTest {
     private static final int STEPS = 200;
     private static final int LISTS = Integer.getInteger("differential.lists", 500);

@@ -51,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The tool on what a real quorum wrote: running, killed, purged, replaced. */
-@Tag("cluster")
+@Tag("long")
 class RealQuorumLogTest {
     @TempDir
     private Path folder;

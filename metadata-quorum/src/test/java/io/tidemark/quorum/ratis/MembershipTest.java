@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Controllers come, go and are replaced while the quorum works. */
-@Tag("cluster")
+@Tag("long")
 class MembershipTest {
     private static final QuorumCommand ALLOCATE = new QuorumCommand.AllocateProducerIds(1, 1);
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A quorum that lost its majority begins anew with an image. */
-@Tag("cluster")
+@Tag("long")
 class NewQuorumTest {
     private static final QuorumCommand ALLOCATE = new QuorumCommand.AllocateProducerIds(1, 1);
 

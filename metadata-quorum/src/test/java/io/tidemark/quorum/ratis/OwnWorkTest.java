@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks what the active controller does without a request, with the real rules in a real quorum. */
-@Tag("cluster")
+@Tag("long")
 class OwnWorkTest {
     private static final long NEVER_MS = 3_600_000;
     private static final long LOOK_MS = 200;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * X7: a false controller with a stolen certificate answers with serialised objects. The caller is a process of
  * its own, because the filter applies to a whole process.
  */
-@Tag("cluster")
+@Tag("long")
 class SerialisedAnswersTest {
     private static final String RAN = "foreign code has run";
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs small explorations to their end. The larger ones and the faults planted in the rules run by sim.sh. */
 @Tag("cluster")
+@Tag("simulation")
 class TransactionExplorerTest {
     private static TransactionExplorer.Outcome explore(String bounds) {
         return new TransactionExplorer(bounds).run(1_000_000);

@@ -1,0 +1,42 @@
+# Reads the XML reports of Maven's tests for .ci/run; to be sourced in the root of the sources, not run.
+# shellcheck shell=bash
+
+# Runs the awk program $1 on all reports. It can call attribute(name) for an attribute of the current line's element.
+read_reports() {
+  local reports=(./*/target/surefire-reports/TEST-*.xml)
+  [[ -e ${reports[0]} ]] || reports=(/dev/null)
+  awk '
+    function attribute(name) {
+      return match($0, " " name "=\"[^\"]*\"") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : ""
+    }'"$1" "${reports[@]}"
+}
+
+has_report() { compgen -G "./*/target/surefire-reports/TEST-*.$1.xml" >/dev/null; }
+
+# Prints each failed test as CLASS#METHOD, sorted.
+# shellcheck disable=SC2016 # the dollars are awk's
+failed_tests() {
+  read_reports '
+    /^ *<testcase / {
+      method = attribute("name"); sub(/[([{].*/, "", method)
+      class = attribute("classname"); sub(/.*\./, "", class)
+    }
+    /^    <(failure|error)[ >\/]/ { print class "#" method }' | sort -u
+}
+
+print_slowest_classes() {
+  read_reports '
+    /^<testsuite / { time = attribute("time"); gsub(",", "", time); printf "%7.1f s  %s\n", time, attribute("name") }' \
+    | sort -rn | awk -v most="$1" 'NR == 1 { print "\nSlowest classes:" } NR <= most'
+}
+
+print_totals() {
+  read_reports '
+    /^<testsuite / {
+      total += attribute("tests"); failed += attribute("errors") + attribute("failures"); skipped += attribute("skipped")
+    }
+    END { if (total) printf "%d passed, %d failed, %d skipped\n", total - failed - skipped, failed, skipped }'
+}
+
+# Prints the seconds $1 as minutes and seconds.
+minutes() { printf '%4d:%02d' $(($1 / 60)) $(($1 % 60)); }

@@ -1,0 +1,162 @@
+package io.tidemark.ci;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.drill.plan.Drill;
+import io.tidemark.drill.plan.DrillReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Checks the lists that {@code .ci/run} reads: the parts of the ring long, and the tests that may run again. */
+@Tag("core")
+class CiListsTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final int MOST_UNSTEADY = 5;
+    private static final int LEAST_WORDS_OF_A_REASON = 5;
+
+    /** Words in the names of tests of lost, duplicated or wrong data. A reader must recognize the others. */
+    private static final Pattern ABOUT_DATA = Pattern.compile(
+            "(?i)los[est]|duplicat|once|surviv|identical|diverg|acknowledg|damage|unclean|failover|faults|upgrade"
+                    + "|idempot|transaction|txn|compact|eligible");
+
+    /** The source of every test class, by its simple name. Classes of several modules may share a name. */
+    private static final Map<String, String> SOURCES = new HashMap<>();
+
+    @BeforeAll
+    static void readSources() throws IOException {
+        for (String module : List.of("shared-model", "metadata-quorum", "broker-node")) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    String name = file.getFileName().toString().replace(".java", "");
+                    SOURCES.merge(name, Files.readString(file), String::concat);
+                }
+            }
+        }
+    }
+
+    private static boolean isIn(String ring, String name) {
+        return SOURCES.get(name)
+                .lines()
+                .anyMatch(line -> line.startsWith("@") && line.endsWith("Tag(\"" + ring + "\")"));
+    }
+
+    /** Returns the words of each line that is not a comment. */
+    private static List<List<String>> entries(String list) throws IOException {
+        return Files.readAllLines(ROOT.resolve(list)).stream()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .map(line -> List.of(line.split("\\s+")))
+                .toList();
+    }
+
+    /** Returns the entries of that kind in all parts, without part and kind. */
+    private static List<String> inParts(String kind) throws IOException {
+        return entries(".ci/parts.txt").stream()
+                .filter(words -> words.get(1).equals(kind))
+                .map(words -> String.join(" ", words.subList(2, words.size())))
+                .toList();
+    }
+
+    @Test
+    void everyLongClassIsInOnePart() throws IOException {
+        assertThat(inParts("test"))
+                .as("the classes in .ci/parts.txt")
+                .containsExactlyInAnyOrderElementsOf(SOURCES.keySet().stream()
+                        .filter(name -> isIn("long", name))
+                        .toList());
+    }
+
+    @Test
+    void everyShippedDrillIsInOnePartWithTheSoftwareThatItNeeds() throws IOException {
+        List<String> shipped = new ArrayList<>();
+        try (Stream<Path> files = Files.list(ROOT.resolve("config/drills"))) {
+            for (Path file : files.toList()) {
+                Drill drill = DrillReader.read(file.toString(), Files.readString(file));
+                shipped.add(drill.name()
+                        + (drill.cutsNetworks() ? " hosts" : "")
+                        + (drill.slowDisks().isEmpty() ? "" : " slow-disks")
+                        + (drill.cluster().diskMb().isEmpty() ? "" : " small-disks")
+                        + (drill.jumpsClocks() ? " faketime" : ""));
+            }
+        }
+        assertThat(inParts("drill")).as("the drills in .ci/parts.txt").containsExactlyInAnyOrderElementsOf(shipped);
+    }
+
+    @Test
+    void kafkasTestsAndTheLibrariesAreInAPart() throws IOException {
+        assertThat(inParts("script")).contains("conformance.sh --ci", "ecosystem.sh");
+    }
+
+    @Test
+    void everyEntryHasAKnownKindAndNoPartIsEmpty() throws IOException {
+        List<List<String>> entries = entries(".ci/parts.txt");
+        assertThat(entries).extracting(words -> words.get(1)).containsOnly("test", "drill", "script");
+        List<Integer> parts = entries.stream()
+                .map(words -> Integer.valueOf(words.get(0)))
+                .distinct()
+                .toList();
+        assertThat(parts)
+                .isEqualTo(IntStream.rangeClosed(1, parts.size()).boxed().toList());
+    }
+
+    @Test
+    void quickstartAndUpgradeAreInEveryRun() {
+        assertThat(List.of("QuickstartScriptTest", "UpgradeTest"))
+                .allMatch(name -> isIn("cluster", name) || isIn("machine", name));
+    }
+
+    @Test
+    void fewTestsMayRunAgain() throws IOException {
+        List<List<String>> unsteady = entries(".ci/unsteady.txt");
+        assertThat(unsteady).hasSizeLessThanOrEqualTo(MOST_UNSTEADY);
+        for (List<String> words : unsteady) {
+            assertThat(objection(words)).as(".ci/unsteady.txt: %s", words).isNull();
+        }
+    }
+
+    @Test
+    void onlyAnExistingTestWithAReasonAndNotAboutDataMayRunAgain() throws IOException {
+        String reason = " the machine may pause for longer";
+        assertThat(objection("RingsTest#everyTestClassIsInOneRing" + reason)).isNull();
+        assertThat(objection("org.apache.kafka.tools.TopicCommandTest" + reason))
+                .isNull();
+        assertThat(objection("RingsTest#everyTestClassIsInOneRing unsteady")).isEqualTo("no reason");
+        assertThat(objection("RingsTest#unknown" + reason)).isEqualTo("no such test");
+        assertThat(objection("RingsTest" + reason)).isEqualTo("no such test");
+        assertThat(objection("CiListsTest#fewTestsMayRunAgain" + reason)).isEqualTo("in the ring core");
+        assertThat(objection("RandomFaultsTest#acknowledgedRecordsSurviveAndReplicasEndIdentical" + reason))
+                .isEqualTo("about data");
+    }
+
+    private static String objection(String entry) throws IOException {
+        return objection(List.of(entry.split(" ")));
+    }
+
+    /** Returns why this entry must not be on the list of unsteady tests, or null. */
+    private static String objection(List<String> words) throws IOException {
+        String test = words.get(0);
+        String[] parts = test.split("#");
+        boolean exists = parts.length == 2
+                ? SOURCES.getOrDefault(parts[0], "").contains(" " + parts[1] + "(")
+                : entries("scripts/dev/conformance/ci.txt").contains(List.of(test));
+        if (!exists) {
+            return "no such test";
+        } else if (parts.length == 2 && isIn("core", parts[0])) {
+            return "in the ring core";
+        } else if (ABOUT_DATA.matcher(test).find()) {
+            return "about data";
+        }
+        return words.size() > LEAST_WORDS_OF_A_REASON ? null : "no reason";
+    }
+}
