@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -75,8 +76,30 @@ public final class BrokerCluster implements AutoCloseable {
         this.quorum = quorum;
         for (int id = 1; id <= brokerCount; id++) {
             NodeDirectory.format(directory(id), quorum.clusterId(), id, false);
-            start(id);
+            create(id);
         }
+        startTogether();
+    }
+
+    /** Returns when every broker knows that all of them are in service. */
+    private void startTogether() {
+        List<CompletableFuture<Void>> starts = brokers.values().stream()
+                .map(broker -> CompletableFuture.runAsync(() -> start(broker), task -> new Thread(task).start()))
+                .toList();
+        try {
+            starts.forEach(CompletableFuture::join);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+        long newest = brokers.values().stream()
+                .mapToLong(broker -> broker.image().index())
+                .max()
+                .orElse(0);
+        Awaitility.await("the image in which all brokers are in service")
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> brokers.values().stream()
+                        .allMatch(broker -> broker.image().index() >= newest));
     }
 
     public QuorumHarness quorum() {
@@ -89,6 +112,18 @@ public final class BrokerCluster implements AutoCloseable {
 
     /** Starts a broker on a free port, or on its previous port if it ran before. */
     public void start(int id) {
+        start(create(id));
+    }
+
+    private static void start(Broker broker) {
+        try {
+            broker.start();
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private Broker create(int id) {
         String listener = "PLAINTEXT://127.0.0.1:" + ports.computeIfAbsent(id, broker -> FreePorts.next());
         Map<String, String> properties = new HashMap<>(Map.of(
                 "process.roles",
@@ -114,7 +149,7 @@ public final class BrokerCluster implements AutoCloseable {
             nodes.put(id, NodeDirectory.open(config.directory(), id));
             Broker broker = new Broker(config, nodes.get(id), quorum.rpc(), fatal::add);
             brokers.put(id, broker);
-            broker.start();
+            return broker;
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }

@@ -38,6 +38,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /**
  * Runs a real quorum of controllers in this process, on free ports of the loopback interface and files in a test's
@@ -53,6 +54,11 @@ public final class QuorumHarness implements AutoCloseable {
 
     private static final int FIRST_ID = 101;
     public static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** The shipped defaults of quorum.election.timeout.min.ms and .max.ms. */
+    private static final int ELECTION_MIN_MS = 300;
+
+    private static final int ELECTION_MAX_MS = 600;
 
     /**
      * Keeps an idle leader from writing entries, which would change the digest between two looks of a slow test.
@@ -256,8 +262,7 @@ public final class QuorumHarness implements AutoCloseable {
 
     /** Waits for an active controller that has bootstrapped the cluster. */
     public QuorumServer leader() {
-        return Awaitility.await("an active controller")
-                .atMost(PATIENCE)
+        return promptly("an active controller")
                 .until(
                         () -> servers().stream()
                                 .filter(server ->
@@ -295,8 +300,8 @@ public final class QuorumHarness implements AutoCloseable {
                     clusterId,
                     directory(id),
                     rpc,
-                    150,
-                    300,
+                    ELECTION_MIN_MS,
+                    ELECTION_MAX_MS,
                     0,
                     1L << 40,
                     1 << 20,
@@ -305,8 +310,7 @@ public final class QuorumHarness implements AutoCloseable {
                     HistoryConfig.DEFAULT,
                     Map.of()));
             // The port may be in use for a moment, because outgoing connections get ports from the same range.
-            Awaitility.await("the port of controller " + id)
-                    .atMost(PATIENCE)
+            promptly("the port of controller " + id)
                     .ignoreExceptionsMatching(BindException.class::isInstance)
                     .until(() -> {
                         running.put(id, start(id, settings));
@@ -486,7 +490,7 @@ public final class QuorumHarness implements AutoCloseable {
 
     /** Waits until all running controllers have applied the same entries; returns their common image. */
     public ClusterImage converged() {
-        Awaitility.await("equal replicas").atMost(PATIENCE).until(() -> {
+        promptly("equal replicas").until(() -> {
             List<ClusterImage> images =
                     servers().stream().map(QuorumServer::image).toList();
             return images.stream()
@@ -499,6 +503,14 @@ public final class QuorumHarness implements AutoCloseable {
     @Override
     public void close() {
         killAll();
+    }
+
+    /** Looks at once: most of these conditions are already true, and tests ask for them all the time. */
+    private static ConditionFactory promptly(String condition) {
+        return Awaitility.await(condition)
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(50));
     }
 
     private static List<QuorumVoter> freeVoters(int firstId, int count) {
