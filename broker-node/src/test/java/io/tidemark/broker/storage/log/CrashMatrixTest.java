@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * of the process alone or of the machine, the next start must find one of the states that the row allows, the start
  * itself may be cut short, and the log must work on as if nothing had happened.
  */
-@Tag("core")
+@Tag("cluster")
 class CrashMatrixTest {
     /** What survives a power loss differs from seed to seed. */
     private static final int SEEDS = 20;
