@@ -1,8 +1,10 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.security.access.Authorization;
+import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.Listener;
+import io.tidemark.model.metadata.ClusterImage;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -15,9 +17,51 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
-/** Loads the authorizer that the configuration of a broker names (U3.1). */
-final class AccessWiring {
-    private AccessWiring() {}
+/** Runs the authorizer that the configuration of a broker names (U3.1). */
+final class AccessWiring implements Part {
+    private final BrokerContext broker;
+    private final Optional<Authorization> authorization;
+
+    AccessWiring(BrokerContext broker) throws IOException {
+        this.broker = broker;
+        this.authorization = open(broker.config(), broker.node().clusterId());
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.apis().authorization(authorization);
+    }
+
+    /** Waits for the authorizer. Throws IOException if it fails, or if no administrator can log in. */
+    @Override
+    public void start() throws IOException, InterruptedException {
+        if (authorization.isPresent()) {
+            authorization.get().awaitStart();
+        }
+        BrokerConfig config = broker.config();
+        Optional<String> lockedOut = WayIn.problem(
+                config.security(),
+                config.listeners().bound(),
+                broker.image().get().access());
+        if (lockedOut.isPresent()) {
+            throw new IOException(lockedOut.get());
+        }
+    }
+
+    @Override
+    public void onImage(ClusterImage image, Removal unknownTopics) {
+        authorization.ifPresent(rights -> rights.follow(image.access().acls()));
+    }
+
+    @Override
+    public void close() {
+        authorization.ifPresent(Authorization::close);
+    }
+
+    /** Returns nothing if no authorizer is set. */
+    Optional<Authorization> authorization() {
+        return authorization;
+    }
 
     /** Returns nothing if no authorizer is set. Throws IOException if the class cannot be loaded or started. */
     static Optional<Authorization> open(BrokerConfig config, String clusterId) throws IOException {

@@ -1,33 +1,18 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
 import io.tidemark.broker.core.replica.LeaderLease;
-import io.tidemark.broker.health.BrokerMetrics;
-import io.tidemark.broker.health.CleanerMetrics;
 import io.tidemark.broker.health.ClockWatch;
-import io.tidemark.broker.health.CoordinatorWatch;
-import io.tidemark.broker.health.DiskPressure;
 import io.tidemark.broker.health.LagTrend;
-import io.tidemark.broker.health.LoopsAlive;
 import io.tidemark.broker.health.MetadataWatch;
-import io.tidemark.broker.health.NodePage;
-import io.tidemark.broker.health.ProblemsPage;
 import io.tidemark.broker.health.RecoveryProgress;
 import io.tidemark.broker.health.ServerMetrics;
 import io.tidemark.broker.health.SessionWatch;
-import io.tidemark.broker.health.SetAsideReport;
 import io.tidemark.broker.health.SlowMachine;
-import io.tidemark.broker.health.WarningsPage;
-import io.tidemark.broker.health.WhyPage;
-import io.tidemark.broker.partition.loop.Partitions;
-import io.tidemark.broker.storage.disk.RealDisk;
-import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.NodeRole;
 import io.tidemark.config.OpenPorts;
 import io.tidemark.model.MonoTime;
-import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Departures;
@@ -35,7 +20,7 @@ import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.MetricSource;
 import io.tidemark.node.MonoClock;
-import io.tidemark.node.NodeFacts;
+import io.tidemark.node.Page;
 import io.tidemark.node.Readiness;
 import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
@@ -45,8 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,8 +44,6 @@ final class BrokerHealth {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHealth.class);
     /** A broker that follows the metadata receives each entry within this time, whatever the load. */
     private static final long BEHIND_MS = 10_000;
-    /** Shorter than the usual scrape timeout. */
-    private static final long METRICS_PATIENCE_MS = 5_000;
 
     private final BrokerConfig config;
     /** Null if there is no health port. */
@@ -114,6 +95,25 @@ final class BrokerHealth {
         }
     }
 
+    /** Adds a page or replaces it, unless there is no health port. */
+    void add(String path, Page page) {
+        if (server != null) {
+            server.add(path, page);
+        }
+    }
+
+    /** Adds lines to {@code /problems}, unless there is no health port. */
+    void problems(Supplier<List<String>> lines) {
+        if (server != null) {
+            server.problems(lines);
+        }
+    }
+
+    /** Reports the number of open connections of each listener. */
+    void counts(Supplier<Map<String, Integer>> connectionsByListener) {
+        connections = connectionsByListener;
+    }
+
     /** Reports on the certificate for the controllers' port, unless a controller in this process does. */
     void callsControllersAs(NodeIdentity identity) {
         if (server != null && !config.roles().contains(NodeRole.CONTROLLER)) {
@@ -135,9 +135,7 @@ final class BrokerHealth {
      */
     void watchesLoads(Supplier<List<String>> problems) {
         loadProblems.add(problems);
-        if (server != null) {
-            server.problems(problems);
-        }
+        problems(problems);
     }
 
     SlowMachine machine() {
@@ -148,56 +146,25 @@ final class BrokerHealth {
         return recovery;
     }
 
-    /**
-     * Called once the logs are open, before the first client connects.
-     *
-     * @param keepsRole true if the controllers leave a failed partition its role
-     * @param connectionsByListener number of open connections
-     */
-    void serves(
-            Partitions partitions,
-            FetchHandler fetches,
-            Supplier<ClusterImage> image,
-            LongSupplier brokerEpoch,
-            LeaderLease lease,
-            Predicate<PartitionId> keepsRole,
-            Supplier<Map<String, Integer>> connectionsByListener,
-            DiskPressure disk,
-            CleanerMetrics cleaner,
-            CoordinatorWatch coordinators) {
+    SessionWatch session() {
+        return session;
+    }
+
+    Departures departures() {
+        return departures;
+    }
+
+    /** Ends the state "recovering". Called once the logs are open, before the first client connects. */
+    void serves(BrokerContext broker, LeaderLease lease) {
         if (server == null) {
             return;
         }
+        Supplier<ClusterImage> image = broker.image();
         state = () -> state(
                 image.get(),
-                brokerEpoch.getAsLong(),
+                broker.epoch().getAsLong(),
                 metadata.behindMs(image.get().index(), MonoClock.SYSTEM.now().ms()));
-        connections = connectionsByListener;
-        SetAsideReport setAside = new SetAsideReport(new SetAsideRecords(RealDisk.readOnly(), config.directory()));
-        server.problems(setAside::problems);
-        server.add(
-                WhyPage.PATH,
-                new WhyPage(config.nodeId(), image, partitions, departures, machine, coordinators, setAside));
-        server.add(NodeFacts.PATH, new NodePage(config.directory(), image, partitions));
-        server.add(new BrokerMetrics(
-                partitions, fetches, METRICS_PATIENCE_MS, config.transactions().maxTimeoutMs()));
-        server.add("/livez", new LoopsAlive(partitions));
-        server.add("/problems", new ProblemsPage(config.nodeId(), image, partitions, keepsRole));
-        server.add(
-                "/warnings",
-                new WarningsPage(
-                        partitions,
-                        config.directory(),
-                        disk,
-                        config.replication().lagTimeMaxMs(),
-                        session,
-                        trend,
-                        clocks,
-                        machine,
-                        coordinators::warnings));
-        server.add(disk);
-        server.add(cleaner);
-        server.ready(() -> readiness(image.get(), brokerEpoch.getAsLong(), lease, MonoClock.SYSTEM.now()));
+        server.ready(() -> readiness(image.get(), broker.epoch().getAsLong(), lease, MonoClock.SYSTEM.now()));
     }
 
     Readiness readiness(ClusterImage image, long brokerEpoch, LeaderLease lease, MonoTime now) {

@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.net.ConnectionSettings;
+import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.AddressCounts;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Applies the connection limits of a broker. Values in the metadata ({@link BrokerKeys}) override those in the broker's
  * file.
  */
-final class ConnectionLimits {
+final class ConnectionLimits implements Part {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
 
     private final int brokerId;
@@ -32,26 +33,20 @@ final class ConnectionLimits {
     private ConnectionSettings current;
 
     /**
-     * @param image returns the newest image
      * @param lookups resolves host names, which may block
      * @param server receives each change of the limits
      */
-    ConnectionLimits(
-            int brokerId,
-            ConnectionSettings file,
-            Supplier<ClusterImage> image,
-            Executor lookups,
-            Consumer<ConnectionSettings> server) {
-        this.brokerId = brokerId;
-        this.file = file;
-        this.image = image;
+    ConnectionLimits(BrokerContext broker, Executor lookups, Consumer<ConnectionSettings> server) {
+        this.brokerId = broker.id();
+        this.file = BrokerSettings.connections(broker.config());
+        this.image = broker.image();
         this.lookups = lookups;
         this.server = server;
         this.current = file;
     }
 
-    /** Called when an image was published. */
-    void published(ClusterImage newer) {
+    @Override
+    public void onImage(ClusterImage newer, Removal unknownTopics) {
         if (newer.configs() != seen) {
             seen = newer.configs();
             lookups.execute(this::apply);

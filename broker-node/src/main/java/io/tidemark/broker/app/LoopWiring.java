@@ -1,61 +1,188 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.api.records.FetchHandler;
+import io.tidemark.broker.api.records.RecordApis;
+import io.tidemark.broker.controllers.AlterPartitionSender;
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.health.BrokerMetrics;
+import io.tidemark.broker.health.FollowerLag;
+import io.tidemark.broker.health.LagTrend;
+import io.tidemark.broker.health.LoopsAlive;
+import io.tidemark.broker.health.NodePage;
+import io.tidemark.broker.health.ProblemsPage;
 import io.tidemark.broker.net.LoopHost;
-import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.peer.FollowerFetchers;
 import io.tidemark.broker.net.peer.PeerConnection;
 import io.tidemark.broker.net.peer.PeerSettings;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.ReplicationQuotas;
+import io.tidemark.broker.storage.directory.LogStore;
+import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.broker.storage.scrub.ReadErrors;
+import io.tidemark.config.BrokerConfig;
+import io.tidemark.config.ReplicaSelector;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.MonoClock;
+import io.tidemark.node.NodeFacts;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 
-/** Creates the partition loops of a broker with the recovered logs, and connects each to a network event loop. */
-final class LoopWiring {
-    private LoopWiring() {}
+/** Runs the partitions of a broker on their loops, and serves their records. */
+final class LoopWiring implements Part {
+    private static final long CLOSE_LOGS_MS = 20_000;
+    /** Shorter than the usual scrape timeout. */
+    private static final long METRICS_PATIENCE_MS = 5_000;
 
-    /** Creates {@code count} loops, with a host for each of the logs. */
-    static Partitions make(
-            int count,
-            PartitionPorts ports,
-            List<Storage.Recovered> logs,
-            TopicSettings topicDefaults,
-            ReplicaSettings replicaSettings) {
+    private final BrokerContext broker;
+    private final Storage storage;
+    private final QuorumWiring quorum;
+    private final Partitions partitions;
+    private final AllHosts hosts;
+    private final MetadataPublisher publisher;
+
+    /** Creates the loops, with a host for each recovered log. They run after {@link #join}. */
+    LoopWiring(BrokerContext broker, Storage storage, BrokerThreads threads, QuorumWiring quorum) {
+        this.broker = broker;
+        this.storage = storage;
+        this.quorum = quorum;
+        TopicSettings topicDefaults = BrokerSettings.topicDefaults(broker.config());
+        ReplicaSettings replicaSettings = BrokerSettings.replicas(broker.config(), quorum.lease());
+        PartitionPorts ports = ports(threads);
+        int count = broker.config().network().loops();
         List<PartitionLoop> loops = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             loops.add(new PartitionLoop(i, count, MonoClock.SYSTEM, ports));
         }
-        Partitions all = new Partitions(loops);
-        for (Storage.Recovered log : logs) {
-            all.loopOf(log.found().id())
+        this.partitions = new Partitions(loops);
+        for (Storage.Recovered log : storage.logs()) {
+            partitions
+                    .loopOf(log.found().id())
                     .recovered(log.found().id(), log.found().name(), topicDefaults, replicaSettings, log.opened());
         }
-        return all;
+        this.hosts = new AllHosts(partitions);
+        this.publisher = new MetadataPublisher(replicaSettings, topicDefaults, partitions);
+    }
+
+    private PartitionPorts ports(BrokerThreads threads) {
+        AlterPartitionSender alter = new AlterPartitionSender(
+                broker.id(),
+                broker.epoch(),
+                () -> broker.image().get().level(),
+                quorum.link(),
+                threads.isrChanges()::execute);
+        return new PartitionPorts(
+                threads.blocking(),
+                threads.flushes(),
+                threads.syncs(),
+                threads.readers(),
+                alter,
+                new LogStore(storage.directory(), broker.node().path(), storage.room(), this::directoryFailed),
+                quorum.failures(),
+                new ReplicationQuotas(),
+                new ReadErrors());
+    }
+
+    /**
+     * R7.23: a failed data directory ends this process. There is no other directory, and no other broker can take over
+     * the leadership of partitions that this broker cannot write while it is alive.
+     */
+    private void directoryFailed(LogName log, IOException problem) {
+        if (!broker.stopping().getAsBoolean()) {
+            broker.fatal()
+                    .accept("the data directory " + broker.node().path() + " failed, first noticed in " + log + ": "
+                            + problem);
+        }
     }
 
     /**
      * Starts the partition loops. Each runs on the network event loop with the same index, which also runs its
      * fetchers.
      */
-    static void join(
-            Partitions partitions,
-            NetServer server,
-            Supplier<ClusterImage> image,
-            FollowerFetchers.Settings fetch,
-            PeerSettings peer) {
+    void join(NetworkWiring network) {
+        FollowerFetchers.Settings fetch = BrokerSettings.fetchers(broker.config(), broker.epoch());
+        PeerSettings peer = BrokerSettings.peers(broker.config(), network.peers());
         for (PartitionLoop loop : partitions.loops()) {
-            LoopHost host = server.loops().get(loop.index());
+            LoopHost host = network.server().loops().get(loop.index());
             loop.wire(
                     partitions,
-                    new FollowerFetchers(loop, endpoint -> PeerConnection.open(host, endpoint, peer), image, fetch));
+                    new FollowerFetchers(
+                            loop, endpoint -> PeerConnection.open(host, endpoint, peer), publisher::image, fetch));
             loop.waker(host);
             host.host(loop);
         }
+    }
+
+    @Override
+    public void register(Registry registry) {
+        BrokerConfig config = broker.config();
+        FetchHandler fetches = new FetchHandler(
+                publisher::image,
+                partitions,
+                config.listeners().interBrokerName(),
+                config.network().fetchSessionSlots(),
+                config.network().fetchMaxBytes(),
+                config.replicaSelector() == ReplicaSelector.RACK_AWARE);
+        RecordApis.register(registry.apis(), publisher::image, partitions, fetches);
+
+        BrokerHealth health = registry.health();
+        health.add(new BrokerMetrics(
+                partitions, fetches, METRICS_PATIENCE_MS, config.transactions().maxTimeoutMs()));
+        health.add(NodeFacts.PATH, new NodePage(config.directory(), publisher::image, partitions));
+        health.add("/livez", new LoopsAlive(partitions));
+        health.add(
+                "/problems", new ProblemsPage(broker.id(), publisher::image, partitions, quorum.failures()::keepsRole));
+
+        registry.jobs()
+                .writeEvery(
+                        config.replication().highWatermarkCheckpointIntervalMs(),
+                        "store the high watermarks",
+                        this::storeHighWatermarks);
+        LagTrend trend = health.trend();
+        registry.jobs()
+                .every(
+                        trend.everyMs(),
+                        "measure the lag of the followers",
+                        () -> FollowerLag.of(partitions, trend.everyMs()).ifPresent(trend::look));
+    }
+
+    private void storeHighWatermarks() throws IOException {
+        storage.directory().checkpointHighWatermarks(hosts.highWatermarks());
+    }
+
+    /** Removes the logs that the first image does not assign to this broker. */
+    @Override
+    public void start() throws IOException {
+        storage.known().keep();
+        publisher.removeStrays(quorum.history().unknownTopics());
+    }
+
+    @Override
+    public void onImage(ClusterImage image, Removal unknownTopics) {
+        publisher.publish(image, unknownTopics);
+    }
+
+    /** Gives up waiting for logs when no further log is closed. */
+    @Override
+    public void closeInOrder(Shutdown shutdown) throws IOException {
+        storeHighWatermarks();
+        shutdown.logsClosed(hosts.close(CLOSE_LOGS_MS, shutdown.left()));
+    }
+
+    Partitions partitions() {
+        return partitions;
+    }
+
+    AllHosts hosts() {
+        return hosts;
+    }
+
+    MetadataPublisher publisher() {
+        return publisher;
     }
 }

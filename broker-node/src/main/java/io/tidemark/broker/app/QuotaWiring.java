@@ -3,22 +3,39 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.api.CallContext;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.net.CallHandler;
-import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.quota.ClientQuotas;
 import io.tidemark.broker.security.access.Authorization;
+import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
+import io.tidemark.model.metadata.ClusterImage;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** Connects the quotas of clients to the listeners, the handlers and the metrics of a broker. */
-final class QuotaWiring {
-    private QuotaWiring() {}
+final class QuotaWiring implements Part {
+    private final BrokerConfig config;
+    private final AccessWiring access;
+    private final ClientQuotas quotas;
 
-    static ClientQuotas open(BrokerConfig config, NetServer server, BrokerHealth health) {
-        ClientQuotas quotas = new ClientQuotas(config.network().quotaWindows(), System::nanoTime);
-        server.throttleAddresses(quotas::connectionThrottleMs);
-        health.add(quotas);
-        return quotas;
+    QuotaWiring(BrokerContext broker, NetworkWiring network, AccessWiring access) {
+        this.config = broker.config();
+        this.access = access;
+        this.quotas = new ClientQuotas(config.network().quotaWindows(), System::nanoTime);
+        network.server().throttleAddresses(quotas::connectionThrottleMs);
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.health().add(quotas);
+    }
+
+    @Override
+    public void onImage(ClusterImage image, Removal unknownTopics) {
+        quotas.set(image.access().quotas());
+    }
+
+    CallHandler around(CallHandler apis) {
+        return around(apis, quotas, config, access.authorization());
     }
 
     /** Returns a handler that charges the requests of clients, but not those of other brokers (U5.6). */

@@ -3,6 +3,8 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.health.RecoveryProgress;
 import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.directory.RecentHighWatermarks;
 import io.tidemark.broker.storage.directory.SyncNotes;
 import io.tidemark.broker.storage.disk.BootEvidence;
 import io.tidemark.broker.storage.disk.RealDisk;
@@ -25,41 +27,50 @@ import java.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens the data directory of a broker, recovers its logs, and reports how the previous run ended. */
-final class Storage {
+/** Opens and closes the data directory of a broker, recovers its logs, and reports how the previous run ended. */
+final class Storage implements Part {
     private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
     private static final String INDEX = "index";
+    private static final long CHECKPOINT_LOGS_MS = 60_000;
     /** The most logs that one line names. */
     private static final int NAMED = 10;
 
     /** A recovered log. */
     record Recovered(DataDirectory.FoundLog found, OpenedLog opened) {}
 
+    private final BrokerContext broker;
     private final DataDirectory directory;
     private final List<Recovered> logs;
     private final String evidence;
     private final long previousBrokerEpoch;
     private final boolean nothingLost;
     private final boolean synced;
+    private final DiskRoom room;
+    private final KnownMetadata known;
 
     private Storage(
+            BrokerContext broker,
             DataDirectory directory,
             List<Recovered> logs,
-            String evidence,
             long previousBrokerEpoch,
-            boolean nothingLost,
-            boolean synced) {
+            boolean synced)
+            throws IOException {
+        this.broker = broker;
         this.directory = directory;
         this.logs = logs;
-        this.evidence = evidence;
+        this.evidence = directory.evidence(synced);
         this.previousBrokerEpoch = previousBrokerEpoch;
-        this.nothingLost = nothingLost;
+        this.nothingLost = directory.nothingLost(synced);
         this.synced = synced;
+        this.room = new DiskRoom(broker.config().log().reserveBytes());
+        this.known = KnownMetadata.read(broker.node().path());
     }
 
     /** Recovers all logs, several at a time. Blocks until the last one is recovered. */
-    static Storage open(Path root, LogSettings settings, RecoveryProgress progress, SlowMachine machine)
+    static Storage open(BrokerContext broker, RecoveryProgress progress, SlowMachine machine)
             throws IOException, InterruptedException {
+        Path root = broker.node().path();
+        LogSettings settings = BrokerSettings.topicDefaults(broker.config()).log();
         long start = System.nanoTime();
         Boot boot = BootEvidence.of(root);
         // The tiny writes of the notes must not count as the speed of the disk.
@@ -96,12 +107,7 @@ final class Storage {
                         : "; records may be missing in " + some(doubted)
                                 + ", so the controllers compare these logs with those of the other replicas");
         return new Storage(
-                directory,
-                recovered,
-                directory.evidence(settings.disk().synced()),
-                previousEpoch,
-                directory.nothingLost(settings.disk().synced()),
-                settings.disk().synced());
+                broker, directory, recovered, previousEpoch, settings.disk().synced());
     }
 
     /** After a loss of power these can be nearly all logs. */
@@ -134,6 +140,51 @@ final class Storage {
         } finally {
             pool.shutdownNow();
         }
+    }
+
+    @Override
+    public void register(Registry registry) {
+        Jobs jobs = registry.jobs();
+        jobs.every(
+                RecentHighWatermarks.STORE_EVERY_MS,
+                "note the recent high watermarks",
+                directory.recentHighWatermarks()::store);
+        jobs.writeEvery(
+                broker.config().replication().highWatermarkCheckpointIntervalMs(),
+                "store the position in the metadata log",
+                known::keep);
+        jobs.writeEvery(CHECKPOINT_LOGS_MS, "store the recovery points", directory::checkpointRecoveryPoints);
+    }
+
+    /** Writes the marker of a clean shutdown, as the last step of the stop (R7.4). */
+    @Override
+    public void closeInOrder(Shutdown shutdown) throws IOException {
+        if (shutdown.clean()) {
+            known.keep();
+            directory.closeCleanly(broker.epoch().getAsLong());
+            LOG.info("shut down cleanly");
+        } else {
+            directory.close();
+            LOG.warn("shut down, but not cleanly: the next start recovers the logs");
+        }
+    }
+
+    @Override
+    public void close() {
+        directory.close();
+    }
+
+    DiskRoom room() {
+        return room;
+    }
+
+    KnownMetadata known() {
+        return known;
+    }
+
+    /** False after a crash, since the missing replicas then matter more than latency. */
+    boolean worthWarmingUp() {
+        return previousBrokerEpoch >= 0 && !logs.isEmpty();
     }
 
     DataDirectory directory() {

@@ -9,17 +9,13 @@ import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.peer.PeerConnection;
-import io.tidemark.broker.net.peer.PeerSecurity;
 import io.tidemark.broker.net.peer.PeerSettings;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.TransactionConfig;
-import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.kafka.common.config.TopicConfig;
 
 /** Connects transactions with the other parts of a broker. */
@@ -31,23 +27,17 @@ final class TransactionWiring {
 
     private TransactionWiring() {}
 
-    /** @param brokerEpoch returns -1 before the registration */
     static TransactionContext context(
-            BrokerConfig config,
-            LongSupplier brokerEpoch,
-            Supplier<ClusterImage> image,
-            Partitions partitions,
-            QuorumLink quorum,
-            Groups groups,
-            NetServer server,
-            PeerSecurity security) {
+            BrokerContext broker, Partitions partitions, QuorumLink quorum, Groups groups, NetworkWiring network) {
+        BrokerConfig config = broker.config();
+        NetServer server = network.server();
         TransactionConfig own = config.transactions();
         PeerSettings peers = new PeerSettings(
                 "broker-" + config.nodeId() + "-transactions",
                 CONNECT_TIMEOUT_MS,
                 REQUEST_TIMEOUT_MS,
                 config.network().requestMaxBytes(),
-                security);
+                network.peers());
         InternalTopic topic = new InternalTopic(
                 quorum,
                 config.nodeId(),
@@ -64,10 +54,10 @@ final class TransactionWiring {
                         own.retryMs(),
                         own.maxRetryMs()),
                 own.log().loadBytes(),
-                image,
+                broker.image(),
                 partitions,
-                new ProducerIdSource(quorum, config.nodeId(), brokerEpoch),
-                new TransactionLevel(config.nodeId(), image, quorum, quorum),
+                new ProducerIdSource(quorum, config.nodeId(), broker.epoch()),
+                new TransactionLevel(config.nodeId(), broker.image(), quorum, quorum),
                 topic::create,
                 groups::endTransaction,
                 (loop, endpoint) -> PeerConnection.open(server.loops().get(loop.index()), endpoint, peers),

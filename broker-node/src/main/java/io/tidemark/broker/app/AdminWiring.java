@@ -1,0 +1,32 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.api.admin.AdminApis;
+import io.tidemark.broker.controllers.link.QuorumLink;
+import io.tidemark.config.BrokerConfig;
+
+/** Serves the APIs that describe the cluster and change it. */
+record AdminWiring(
+        BrokerContext broker, BrokerThreads threads, QuorumLink link, LoopWiring loops, CoordinatorWiring coordinators)
+        implements Part {
+    @Override
+    public void register(Registry registry) {
+        BrokerConfig config = broker.config();
+        AdminApis.registerLogDirs(
+                registry.apis(), loops.partitions(), broker.node().path(), threads.blocking());
+        AdminApis.register(
+                registry.apis(),
+                new AdminApis.Environment(
+                        broker.node().clusterId(),
+                        broker.id(),
+                        broker.image(),
+                        link,
+                        link,
+                        loops.publisher(),
+                        config.autoTopicCreation(),
+                        config.topicDefaults().partitions(),
+                        coordinators.groupConfigs(),
+                        config.shown(),
+                        config.security().authorizer().isPresent(),
+                        threads.blocking()));
+    }
+}

@@ -1,0 +1,30 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.config.BrokerConfig;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.NodeDirectory;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The facts about a broker that most of its parts need.
+ *
+ * @param node the open data directory
+ * @param epoch returns the broker epoch, -1 before the registration
+ * @param image returns the metadata that the broker acts on; not to be called before {@link LoopWiring} exists
+ * @param stopping true once a stop has begun
+ * @param fatal receives the reason when the broker cannot continue, and ends the process
+ */
+record BrokerContext(
+        BrokerConfig config,
+        NodeDirectory node,
+        LongSupplier epoch,
+        Supplier<ClusterImage> image,
+        BooleanSupplier stopping,
+        Consumer<String> fatal) {
+    int id() {
+        return config.nodeId();
+    }
+}

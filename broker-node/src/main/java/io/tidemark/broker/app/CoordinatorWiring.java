@@ -1,0 +1,72 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.api.ApiDispatcher;
+import io.tidemark.broker.api.groups.GroupApis;
+import io.tidemark.broker.api.transactions.TransactionApis;
+import io.tidemark.broker.controllers.link.QuorumLink;
+import io.tidemark.broker.coordinator.group.GroupConfigs;
+import io.tidemark.broker.coordinator.group.GroupSettings;
+import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.Transactions;
+import io.tidemark.broker.health.CoordinatorWatch;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.security.access.Authorization;
+import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.model.metadata.ClusterImage;
+
+/**
+ * Runs the coordinators of groups and of transactions. They are one part because they use each other: a transaction may
+ * commit the offsets of a group.
+ */
+final class CoordinatorWiring implements Part {
+    private final BrokerContext broker;
+    private final Groups groups;
+    private final TransactionContext context;
+    private final Transactions transactions;
+
+    CoordinatorWiring(
+            BrokerContext broker, Partitions partitions, QuorumLink link, NetworkWiring network, AccessWiring access) {
+        this.broker = broker;
+        this.groups = new Groups(
+                broker.id(),
+                new GroupSettings(broker.config().groups()),
+                BrokerSettings.topicDefaults(broker.config()),
+                broker.image(),
+                partitions,
+                link,
+                network.server()::newestConnection,
+                access.authorization().map(Authorization::plugin));
+        this.context = TransactionWiring.context(broker, partitions, link, groups, network);
+        this.transactions = new Transactions(context);
+    }
+
+    @Override
+    public void register(Registry registry) {
+        ApiDispatcher.Builder apis = registry.apis();
+        TransactionApis.handlers(context, transactions, groups::partitionOf).forEach(apis::register);
+        GroupApis.register(apis, broker.image(), broker.id(), groups, transactions::partitionOf, context.level());
+        registry.health().watchesLoads(groups::loadProblems);
+        registry.health().watchesLoads(transactions::loadProblems);
+    }
+
+    @Override
+    public void onImage(ClusterImage image, Removal unknownTopics) {
+        groups.published(image);
+        transactions.published(image);
+    }
+
+    /** Comes before the event loops stop, since the threads of the groups would wait for them. */
+    @Override
+    public void close() {
+        groups.close();
+    }
+
+    GroupConfigs groupConfigs() {
+        return groups.configs();
+    }
+
+    CoordinatorWatch watch() {
+        return new CoordinatorWatch(context, transactions);
+    }
+}

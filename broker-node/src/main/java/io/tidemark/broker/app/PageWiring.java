@@ -1,0 +1,46 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.health.CoordinatorWatch;
+import io.tidemark.broker.health.DiskPressure;
+import io.tidemark.broker.health.SetAsideReport;
+import io.tidemark.broker.health.WarningsPage;
+import io.tidemark.broker.health.WhyPage;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.disk.RealDisk;
+import io.tidemark.broker.storage.log.SetAsideRecords;
+import io.tidemark.config.BrokerConfig;
+
+/** Serves {@code /why} and {@code /warnings}, which combine the state of several parts. */
+record PageWiring(BrokerContext broker, DiskRoom room, Partitions partitions, CoordinatorWatch coordinators)
+        implements Part {
+    @Override
+    public void register(Registry registry) {
+        BrokerConfig config = broker.config();
+        BrokerHealth health = registry.health();
+        SetAsideReport setAside = new SetAsideReport(new SetAsideRecords(RealDisk.readOnly(), config.directory()));
+        health.problems(setAside::problems);
+        health.add(
+                WhyPage.PATH,
+                new WhyPage(
+                        broker.id(),
+                        broker.image(),
+                        partitions,
+                        health.departures(),
+                        health.machine(),
+                        coordinators,
+                        setAside));
+        health.add(
+                "/warnings",
+                new WarningsPage(
+                        partitions,
+                        config.directory(),
+                        new DiskPressure(room, partitions),
+                        config.replication().lagTimeMaxMs(),
+                        health.session(),
+                        health.trend(),
+                        health.clocks(),
+                        health.machine(),
+                        coordinators::warnings));
+    }
+}

@@ -1,0 +1,124 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.controllers.OutOfServiceReports;
+import io.tidemark.broker.controllers.link.LinkSettings;
+import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
+import io.tidemark.broker.controllers.link.QuorumLink;
+import io.tidemark.broker.core.replica.LeaderLease;
+import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.config.BrokerConfig;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.node.MonoClock;
+import io.tidemark.node.Uuids;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects a broker to the controllers: registers it, and follows the metadata from its registration on. */
+final class QuorumWiring implements Part {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumWiring.class);
+    private static final long COMPARE_HISTORY_MS = 600_000;
+
+    /** The broker, as it takes part in its registration and receives the metadata. */
+    interface Member {
+        List<Endpoint> endpoints();
+
+        void registered(long brokerEpoch);
+
+        /** See {@link BrokerHealth#received}. */
+        void received(List<IndexedEntry> entries);
+
+        void publish(ClusterImage image, Removal unknownTopics);
+    }
+
+    private final BrokerContext broker;
+    private final Storage storage;
+    private final Member member;
+    private final QuorumLink link;
+    private final HistoryCheck history;
+    private final ImageFeed feed;
+    private final OutOfServiceReports failures;
+    private final LeaderLease lease;
+
+    QuorumWiring(BrokerContext broker, LinkSettings settings, Storage storage, BrokerThreads threads, Member member) {
+        this.broker = broker;
+        this.storage = storage;
+        this.member = member;
+        this.link = new QuorumLink(settings);
+        this.history = new HistoryCheck(
+                broker.node().path(), storage.known(), link, threads.blocking(), broker.stopping(), broker.fatal());
+        this.feed = new ImageFeed(
+                storage.known(), history, link, broker.epoch(), member::received, member::publish, broker.fatal());
+        this.failures =
+                new OutOfServiceReports(broker.id(), broker.epoch(), broker.image(), link, MonoClock.SYSTEM::now);
+        BrokerConfig config = broker.config();
+        this.lease = LeaderLease.of(
+                config.session().sessionTimeoutMs() - config.session().heartbeatIntervalMs());
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.jobs()
+                .every(COMPARE_HISTORY_MS, "compare the metadata with that of the controllers", history::compareSoon);
+    }
+
+    /** Returns once the first image is published. Throws IOException if the controllers refuse the broker permanently. */
+    @Override
+    public void start() throws IOException, InterruptedException {
+        int level = history.requireSame();
+        long epoch = BrokerRegistration.register(link, registration().at(level), broker.stopping());
+        // Must happen before any record is acknowledged under this epoch.
+        storage.judged(epoch);
+        member.registered(epoch);
+        LOG.info("registered with broker epoch {}", epoch);
+        link.follow(feed);
+        feed.awaitFirst();
+    }
+
+    private QuorumCommand.RegisterBroker registration() {
+        return new QuorumCommand.RegisterBroker(
+                broker.node().clusterId(),
+                broker.id(),
+                Uuids.random(),
+                List.of(broker.node().directoryId()),
+                member.endpoints(),
+                broker.config().rack().orElse(""),
+                storage.previousBrokerEpoch(),
+                storage.evidence(),
+                storage.nothingLost(),
+                MetadataLevel.OLDEST,
+                MetadataLevel.LATEST,
+                storage.reports(broker.id()),
+                storage.directory().state());
+    }
+
+    /** In an abrupt stop, {@link Heartbeats} has closed the link before. */
+    @Override
+    public void closeInOrder(Shutdown shutdown) {
+        link.close();
+    }
+
+    QuorumLink link() {
+        return link;
+    }
+
+    HistoryCheck history() {
+        return history;
+    }
+
+    ImageFeed feed() {
+        return feed;
+    }
+
+    OutOfServiceReports failures() {
+        return failures;
+    }
+
+    LeaderLease lease() {
+        return lease;
+    }
+}
