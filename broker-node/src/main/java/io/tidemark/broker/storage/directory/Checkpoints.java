@@ -1,0 +1,193 @@
+package io.tidemark.broker.storage.directory;
+
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.broker.storage.log.EpochCheckpoint;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.LogRecovery;
+import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.model.PartitionId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The four checkpoint files of a data directory, and the offsets in them. All methods may block. {@link DataDirectory}
+ * holds its lock while it calls them.
+ */
+final class Checkpoints {
+    private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
+
+    private final OffsetCheckpoint highWatermarkFile;
+    private final OffsetCheckpoint recoveryPointFile;
+    private final OffsetCheckpoint logStartFile;
+    private final OffsetCheckpoint firstDirtyFile;
+    private final Map<LogName, Long> highWatermarks;
+    /** As in the file. An offset that is too high would make recovery trust bytes that were never synced. */
+    private final Map<LogName, Long> recoveryPoints;
+
+    private final Map<LogName, Long> logStarts;
+    private final Map<LogName, Long> firstDirty;
+
+    Checkpoints(Disk disk, Path root) throws IOException {
+        this.highWatermarkFile = new OffsetCheckpoint(disk, root.resolve(DataDirectory.HIGH_WATERMARKS));
+        this.recoveryPointFile = new OffsetCheckpoint(disk, root.resolve(DataDirectory.RECOVERY_POINTS));
+        this.logStartFile = new OffsetCheckpoint(disk, root.resolve(DataDirectory.LOG_STARTS));
+        this.highWatermarks = highWatermarkFile.read();
+        this.recoveryPoints = recoveryPointFile.read();
+        this.logStarts = logStartFile.read();
+        this.firstDirtyFile = new OffsetCheckpoint(disk, root.resolve(DataDirectory.FIRST_DIRTY));
+        this.firstDirty = firstDirtyFile.read();
+    }
+
+    /** R9.25: true if a checkpoint was damaged that would have shown a loss. */
+    boolean witnessDamaged() {
+        return recoveryPointsDamaged() || highWatermarkFile.damage() != null;
+    }
+
+    boolean recoveryPointsDamaged() {
+        return recoveryPointFile.damage() != null;
+    }
+
+    /** Returns the logs that have a recovery point or a high watermark. */
+    Set<LogName> names() {
+        Set<LogName> names = new TreeSet<>(recoveryPoints.keySet());
+        names.addAll(highWatermarks.keySet());
+        return names;
+    }
+
+    /**
+     * R9.25: replaces the content of damaged checkpoints by offsets that may be too low but not too high.
+     * {@link #keepOnly(Set)} writes the files.
+     */
+    void rebuild(Disk disk, List<DataDirectory.FoundLog> found) throws IOException {
+        if (highWatermarkFile.damage() != null) {
+            warn(
+                    highWatermarkFile,
+                    "the high watermark of each log begins at its log start offset, and rises with the followers'"
+                            + " fetches");
+        }
+        if (recoveryPointFile.damage() != null) {
+            warn(recoveryPointFile, "if the machine was restarted, every log is verified from its start");
+        }
+        if (logStartFile.damage() != null) {
+            warn(logStartFile, "each log starts where its first leader epoch starts");
+            for (DataDirectory.FoundLog log : found) {
+                new EpochCheckpoint(disk, log.directory())
+                        .read()
+                        .filter(epochs -> !epochs.isEmpty())
+                        .ifPresent(epochs -> logStarts.put(
+                                log.name(), epochs.entries().get(0).offset()));
+            }
+        }
+    }
+
+    private static void warn(OffsetCheckpoint file, String instead) {
+        LOG.warn("{} is damaged ({}): {}", file.path(), file.damage(), instead);
+    }
+
+    /** Deletes the entries of all other logs. */
+    void keepOnly(Set<LogName> names) throws IOException {
+        keepOnly(names, highWatermarks, highWatermarkFile);
+        keepOnly(names, recoveryPoints, recoveryPointFile);
+        keepOnly(names, logStarts, logStartFile);
+        keepOnly(names, firstDirty, firstDirtyFile);
+    }
+
+    /** Writes the file, too: a later log of the same name must not inherit an old entry. */
+    private static void keepOnly(Set<LogName> names, Map<LogName, Long> offsets, OffsetCheckpoint file)
+            throws IOException {
+        if (offsets.keySet().retainAll(names) || file.damage() != null) {
+            file.write(offsets);
+        }
+    }
+
+    LogRecovery.Known known(LogName log, boolean cleanStop, boolean sameBoot) {
+        return new LogRecovery.Known(
+                cleanStop,
+                sameBoot,
+                highWatermarks.getOrDefault(log, 0L),
+                logStarts.getOrDefault(log, 0L),
+                recoveryPoints.getOrDefault(log, 0L));
+    }
+
+    long firstDirty(LogName log) {
+        return firstDirty.getOrDefault(log, 0L);
+    }
+
+    /** Stores the given high watermarks of open logs, and keeps all others. */
+    void storeHighWatermarks(Map<LogName, SegmentLog> open, Map<PartitionId, Long> current) throws IOException {
+        open.forEach((name, log) -> {
+            Long mark = current.get(log.id());
+            if (mark != null) {
+                highWatermarks.put(name, mark);
+            }
+        });
+        highWatermarkFile.write(highWatermarks);
+    }
+
+    /** Stores the recovery points and the first dirty offsets. */
+    void storeRecoveryPoints(Map<LogName, SegmentLog> open, OffsetIndex index) throws IOException {
+        open.forEach((name, log) -> recoveryPoints.put(name, log.recoveryPoint()));
+        // With the producer snapshots of all rolls so far, recovery needs no sealed segment below these points.
+        index.flush();
+        recoveryPointFile.write(recoveryPoints);
+        storeIfChanged(open, firstDirty, firstDirtyFile, log -> log.cleaned().firstDirty());
+    }
+
+    void storeLogStarts(Map<LogName, SegmentLog> open) throws IOException {
+        storeIfChanged(open, logStarts, logStartFile, SegmentLog::logStartOffset);
+    }
+
+    private static void storeIfChanged(
+            Map<LogName, SegmentLog> open,
+            Map<LogName, Long> stored,
+            OffsetCheckpoint file,
+            ToLongFunction<SegmentLog> offsetOf)
+            throws IOException {
+        Map<LogName, Long> current = new TreeMap<>(stored);
+        open.forEach((name, log) -> current.put(name, offsetOf.applyAsLong(log)));
+        current.values().removeIf(offset -> offset == 0);
+        if (!current.equals(stored)) {
+            file.write(current);
+            stored.clear();
+            stored.putAll(current);
+        }
+    }
+
+    /** Lowers the stored offsets of a log before it is cut at {@code end}. */
+    void beforeCut(LogName name, long recoveryPoint, long end) throws IOException {
+        lower(recoveryPoints, recoveryPointFile, name, recoveryPoint);
+        lower(highWatermarks, highWatermarkFile, name, end);
+        lower(logStarts, logStartFile, name, end);
+        lower(firstDirty, firstDirtyFile, name, end);
+    }
+
+    private static void lower(Map<LogName, Long> offsets, OffsetCheckpoint file, LogName name, long most)
+            throws IOException {
+        if (offsets.getOrDefault(name, 0L) > most) {
+            offsets.put(name, most);
+            file.write(offsets);
+        }
+    }
+
+    void forget(LogName name) throws IOException {
+        if (highWatermarks.remove(name) != null) {
+            highWatermarkFile.write(highWatermarks);
+        }
+        if (recoveryPoints.remove(name) != null) {
+            recoveryPointFile.write(recoveryPoints);
+        }
+        if (logStarts.remove(name) != null) {
+            logStartFile.write(logStarts);
+        }
+        lower(firstDirty, firstDirtyFile, name, 0);
+    }
+}

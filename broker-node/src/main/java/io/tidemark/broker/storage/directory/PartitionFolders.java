@@ -1,0 +1,133 @@
+package io.tidemark.broker.storage.directory;
+
+import io.tidemark.broker.storage.directory.DataDirectory.FoundLog;
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.Segment;
+import io.tidemark.model.Check;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the partition directories of a data directory, and renames those that are removed or set aside. All methods may
+ * block. {@link DataDirectory} holds its lock while a name changes.
+ */
+final class PartitionFolders {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionFolders.class);
+    private static final String DELETED_SUFFIX = "-delete";
+    private static final String UNKNOWN_SUFFIX = "-unknown";
+    private static final String UNIDENTIFIED_SUFFIX = ".unidentified";
+    private static final String DAMAGED_SUFFIX = "-damaged";
+
+    private final Disk disk;
+    private final Path root;
+    private final List<FoundLog> found = new ArrayList<>();
+    private final List<Path> unidentified = new ArrayList<>();
+
+    PartitionFolders(Disk disk, Path root) {
+        this.disk = disk;
+        this.root = root;
+    }
+
+    /**
+     * Finds the logs, and deletes the remains of removed partitions. Returns the logs that are missing: the expected ones
+     * that were not removed, and those that do not name their topic.
+     */
+    Set<LogName> list(Set<LogName> expected) throws IOException {
+        Set<LogName> missing = new TreeSet<>(expected);
+        Set<String> removed = new HashSet<>();
+        for (String name : disk.list(root).stream().sorted().toList()) {
+            Path path = root.resolve(name);
+            if (name.endsWith(DELETED_SUFFIX)) {
+                removed.add(withoutTopicId(name));
+                disk.delete(path);
+                continue;
+            }
+            if (LogName.parse(name).isPresent()) {
+                Optional<LogName> logName = LogFileNames.logOf(disk, path);
+                Optional<TopicId> topicId = PartitionMetadata.read(disk, path);
+                if (logName.isPresent() && topicId.isPresent()) {
+                    PartitionId id =
+                            new PartitionId(topicId.get(), logName.get().partition());
+                    found.add(new FoundLog(logName.get(), id, path));
+                    missing.remove(logName.get());
+                } else if (disk.list(path).stream().noneMatch(file -> Segment.baseOf(file) >= 0)) {
+                    // A crash cut its creation short, so it never had a record.
+                    disk.delete(path);
+                } else {
+                    unidentified.add(path);
+                    logName.ifPresent(missing::add);
+                }
+            }
+        }
+        missing.removeIf(log -> removed.contains(withoutTopicId(removedName(log, TopicId.ZERO))));
+        return missing;
+    }
+
+    private static String removedName(LogName log, TopicId topicId) {
+        return LogFileNames.of(log, "." + topicId + DELETED_SUFFIX);
+    }
+
+    /** The name of the log may have dots itself; the topic id has none. */
+    private static String withoutTopicId(String removedName) {
+        return removedName.substring(0, removedName.lastIndexOf('.') + 1);
+    }
+
+    List<FoundLog> found() {
+        return List.copyOf(found);
+    }
+
+    List<Path> unidentified() {
+        return List.copyOf(unidentified);
+    }
+
+    /** Sets aside an unidentified directory that has the name of a new log. */
+    void makeWayFor(LogName name) throws IOException {
+        Path directory = LogFileNames.directory(root, name);
+        if (unidentified.remove(directory)) {
+            setAside(directory, name, UNIDENTIFIED_SUFFIX);
+        }
+    }
+
+    Path setAside(FoundLog log, boolean damaged) throws IOException {
+        String suffix = damaged ? DAMAGED_SUFFIX : UNKNOWN_SUFFIX;
+        return setAside(log.directory(), log.name(), "." + log.id().topicId() + suffix);
+    }
+
+    /**
+     * Renames the directory of a log and keeps its records. Returns the new path, which ends in a number if
+     * the name with that suffix is taken.
+     */
+    private Path setAside(Path directory, LogName name, String suffix) throws IOException {
+        Path aside = root.resolve(LogFileNames.of(name, suffix));
+        for (int i = 2; disk.exists(aside); i++) {
+            aside = root.resolve(LogFileNames.of(name, suffix + i));
+        }
+        disk.rename(directory, aside);
+        LOG.warn("renamed {} to {}; delete it when you no longer need its data", directory, aside.getFileName());
+        return aside;
+    }
+
+    /** Returns the new path, which {@link #deleteRemoved} or the next start deletes. */
+    Path remove(FoundLog log) throws IOException {
+        Path renamed = root.resolve(removedName(log.name(), log.id().topicId()));
+        disk.delete(renamed);
+        disk.rename(log.directory(), renamed);
+        return renamed;
+    }
+
+    void deleteRemoved(Path renamed) throws IOException {
+        Check.that(renamed.toString().endsWith(DELETED_SUFFIX), "only removed partitions are deleted: %s", renamed);
+        disk.delete(renamed);
+    }
+}
