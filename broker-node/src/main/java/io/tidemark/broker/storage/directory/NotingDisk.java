@@ -1,24 +1,29 @@
 package io.tidemark.broker.storage.directory;
 
 import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.ForwardingDisk;
 import io.tidemark.broker.storage.log.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 
 /** Tracks which bytes of each open segment may be unsynced, and passes its syncs through {@link SyncNotes}. */
-record NotingDisk(Disk disk, SyncNotes notes) implements Disk {
+final class NotingDisk extends ForwardingDisk {
+    private final SyncNotes notes;
+
+    NotingDisk(Disk disk, SyncNotes notes) {
+        super(disk);
+        this.notes = notes;
+    }
+
     @Override
     public File open(Path path) throws IOException {
-        return noted(path, disk.open(path));
+        return noted(path, super.open(path));
     }
 
     @Override
     public File create(Path path) throws IOException {
-        return noted(path, disk.create(path));
+        return noted(path, super.create(path));
     }
 
     /** Other files get their final name only after a successful sync. */
@@ -26,7 +31,7 @@ record NotingDisk(Disk disk, SyncNotes notes) implements Disk {
         return path.toString().endsWith(Segment.SUFFIX) ? new SegmentFile(path, file) : file;
     }
 
-    private final class SegmentFile implements File {
+    private final class SegmentFile extends ForwardingFile {
         private final Path path;
         private final File file;
 
@@ -37,6 +42,7 @@ record NotingDisk(Disk disk, SyncNotes notes) implements Disk {
         private volatile long syncedTo;
 
         SegmentFile(Path path, File file) {
+            super(file);
             this.path = path;
             this.file = file;
         }
@@ -60,95 +66,5 @@ record NotingDisk(Disk disk, SyncNotes notes) implements Disk {
             syncedTo = Math.min(syncedTo, size);
             file.truncate(size);
         }
-
-        @Override
-        public int read(ByteBuffer target, long position) throws IOException {
-            return file.read(target, position);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public Optional<FileChannel> channel() {
-            return file.channel();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
-        }
-    }
-
-    @Override
-    public File openPastCache(Path path) throws IOException {
-        return disk.openPastCache(path);
-    }
-
-    @Override
-    public boolean exists(Path path) {
-        return disk.exists(path);
-    }
-
-    @Override
-    public long size(Path path) throws IOException {
-        return disk.size(path);
-    }
-
-    @Override
-    public List<String> list(Path directory) throws IOException {
-        return disk.list(directory);
-    }
-
-    @Override
-    public void createDirectory(Path directory) throws IOException {
-        disk.createDirectory(directory);
-    }
-
-    @Override
-    public void addDirectory(Path directory) throws IOException {
-        disk.addDirectory(directory);
-    }
-
-    @Override
-    public byte[] read(Path path) throws IOException {
-        return disk.read(path);
-    }
-
-    @Override
-    public void replace(Path path, byte[] content) throws IOException {
-        disk.replace(path, content);
-    }
-
-    @Override
-    public void put(Path path, byte[] content) throws IOException {
-        disk.put(path, content);
-    }
-
-    @Override
-    public void copy(Path from, long position, Path to) throws IOException {
-        disk.copy(from, position, to);
-    }
-
-    @Override
-    public void link(Path from, Path to) throws IOException {
-        disk.link(from, to);
-    }
-
-    @Override
-    public void rename(Path from, Path to) throws IOException {
-        disk.rename(from, to);
-    }
-
-    @Override
-    public void delete(Path path) throws IOException {
-        disk.delete(path);
-    }
-
-    @Override
-    public void syncDirectory(Path directory) throws IOException {
-        disk.syncDirectory(directory);
     }
 }
