@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.log;
 
 import io.tidemark.config.CleanerConfig;
 import io.tidemark.config.CompressionLevels;
+import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ThrottledReplicas;
@@ -34,6 +35,9 @@ public record TopicSettings(
         ThrottledReplicas leaderThrottled,
         ThrottledReplicas followerThrottled) {
 
+    /** The first release accepted a {@code segment.bytes} this small, and such a topic keeps its value. */
+    private static final long LEAST_STORED_SEGMENT_BYTES = 14;
+
     /** Creates settings from the configuration file of a broker, which names no throttled replicas. */
     public TopicSettings(
             LogSettings log,
@@ -61,13 +65,13 @@ public record TopicSettings(
     public static TopicSettings defaults(LogSettings log) {
         return new TopicSettings(
                 log,
-                "producer",
+                BrokerDefaults.standard("compression.type"),
                 CompressionLevels.DEFAULTS,
-                false,
-                Long.MAX_VALUE,
-                3_600_000,
-                Integer.MAX_VALUE - 8,
-                "delete");
+                BrokerDefaults.standard("message.timestamp.type").equals("LogAppendTime"),
+                Long.parseLong(BrokerDefaults.standard("message.timestamp.before.max.ms")),
+                Long.parseLong(BrokerDefaults.standard("message.timestamp.after.max.ms")),
+                Integer.parseInt(BrokerDefaults.standard("max.decompressed.message.bytes")),
+                BrokerDefaults.standard("cleanup.policy"));
     }
 
     /** Kafka's rule: a topic whose policy includes compact accepts only records with a key (R5.22). */
@@ -94,35 +98,36 @@ public record TopicSettings(
         String cleanup = reader.text("cleanup.policy", defaults.cleanupPolicy());
         // Without delete, old records stay: all of them, or with compact the newest one of every key.
         boolean deletes = cleanup.contains("delete");
-        long segmentBytes =
-                reader.number("segment.bytes", defaults.log().segments().bytes(), 14, Integer.MAX_VALUE);
-        long segmentMs = reader.number("segment.ms", defaults.log().segments().ms(), 1, Long.MAX_VALUE);
+        long segmentBytes = reader.number(
+                "segment.bytes",
+                defaults.log().segments().bytes(),
+                LEAST_STORED_SEGMENT_BYTES,
+                BrokerDefaults.most("segment.bytes"));
+        long segmentMs = reader.number("segment.ms", defaults.log().segments().ms());
         LogSettings.Compaction usual = defaults.log().compaction();
         LogSettings.Compaction compaction = new LogSettings.Compaction(
                 reader.ratio("min.cleanable.dirty.ratio", usual.dirtyRatio()),
-                reader.number("min.compaction.lag.ms", usual.minLagMs(), 0, Long.MAX_VALUE),
-                reader.number("max.compaction.lag.ms", usual.maxLagMs(), 1, Long.MAX_VALUE));
+                reader.number("min.compaction.lag.ms", usual.minLagMs()),
+                reader.number("max.compaction.lag.ms", usual.maxLagMs()));
         if (cleanup.contains("compact")) {
             // G1.5: the active segment is never compacted.
             segmentMs = Math.min(segmentMs, compaction.maxLagMs());
         }
         long jitterMs =
-                reader.number("segment.jitter.ms", defaults.log().segments().jitterMs(), 0, Long.MAX_VALUE);
+                reader.number("segment.jitter.ms", defaults.log().segments().jitterMs());
         LogSettings log = defaults.log()
                 .withCompaction(compaction)
                 .withSegments(new LogSettings.Segments(
                         (int) reader.number("internal.segment.bytes", segmentBytes, 1, Integer.MAX_VALUE),
                         segmentMs,
                         Math.min(jitterMs, segmentMs)))
-                .withMaxMessageBytes((int)
-                        reader.number("max.message.bytes", defaults.log().maxMessageBytes(), 0, Integer.MAX_VALUE))
+                .withMaxMessageBytes(
+                        (int) reader.number("max.message.bytes", defaults.log().maxMessageBytes()))
                 .withRetention(
                         deletes
                                 ? reader.number(
                                         "retention.ms",
-                                        defaults.log().retention().ms(),
-                                        -1,
-                                        Long.MAX_VALUE)
+                                        defaults.log().retention().ms())
                                 : -1,
                         deletes
                                 ? Math.max(
@@ -134,16 +139,15 @@ public record TopicSettings(
                                                 Long.MAX_VALUE))
                                 : -1);
         long flushRecords =
-                reader.number("flush.messages", defaults.log().disk().flush().records(), 1, Long.MAX_VALUE);
+                reader.number("flush.messages", defaults.log().disk().flush().records());
         log = log.withSynced(log.disk().synced() || flushRecords == 1)
                 .withFlush(new LogSettings.Flush(
                         log.disk().flush().bytes(),
                         flushRecords,
-                        reader.number("flush.ms", defaults.log().disk().flush().ms(), 0, Long.MAX_VALUE)));
+                        reader.number("flush.ms", defaults.log().disk().flush().ms())));
         LogSettings.IndexSpacing spacing = defaults.log().index();
         log = log.withIndexSpacing(
-                (int) reader.number("index.interval.bytes", spacing.memoryBytes(), 0, Integer.MAX_VALUE),
-                spacing.storedBytes());
+                (int) reader.number("index.interval.bytes", spacing.memoryBytes()), spacing.storedBytes());
         String expiration = BrokerKeys.value(image, brokerId, BrokerKeys.PRODUCER_EXPIRATION);
         if (expiration != null) {
             log = log.withProducerIdExpiration(Long.parseLong(expiration));
@@ -153,17 +157,16 @@ public record TopicSettings(
                 reader.text("compression.type", defaults.compression()),
                 new CompressionLevels(
                         (int) reader.number(
-                                "compression.gzip.level", defaults.levels().gzip(), -1, 9),
+                                "compression.gzip.level", defaults.levels().gzip()),
                         (int) reader.number(
-                                "compression.lz4.level", defaults.levels().lz4(), 1, 17),
+                                "compression.lz4.level", defaults.levels().lz4()),
                         (int) reader.number(
-                                "compression.zstd.level", defaults.levels().zstd(), -131_072, 22)),
+                                "compression.zstd.level", defaults.levels().zstd())),
                 reader.text("message.timestamp.type", defaults.logAppendTime() ? "LogAppendTime" : "CreateTime")
                         .equals("LogAppendTime"),
-                reader.number("message.timestamp.before.max.ms", defaults.timestampBeforeMaxMs(), 0, Long.MAX_VALUE),
-                reader.number("message.timestamp.after.max.ms", defaults.timestampAfterMaxMs(), 0, Long.MAX_VALUE),
-                (int) reader.number(
-                        "max.decompressed.message.bytes", defaults.maxUnpackedBytes(), 1, Integer.MAX_VALUE - 8),
+                reader.number("message.timestamp.before.max.ms", defaults.timestampBeforeMaxMs()),
+                reader.number("message.timestamp.after.max.ms", defaults.timestampAfterMaxMs()),
+                (int) reader.number("max.decompressed.message.bytes", defaults.maxUnpackedBytes()),
                 cleanup,
                 ThrottledReplicas.of(image.topicConfig(topic, ThrottledReplicas.LEADER_KEY), brokerId),
                 ThrottledReplicas.of(image.topicConfig(topic, ThrottledReplicas.FOLLOWER_KEY), brokerId));
@@ -183,6 +186,11 @@ public record TopicSettings(
                 unreadable.accept(key, value);
                 return otherwise;
             }
+        }
+
+        /** Accepts the range that the table of keys gives. */
+        long number(String key, long otherwise) {
+            return number(key, otherwise, BrokerDefaults.least(key), BrokerDefaults.most(key));
         }
 
         long number(String key, long otherwise, long low, long high) {

@@ -117,6 +117,25 @@ class TopicSettingsTest {
                 .isEqualTo(100);
     }
 
+    @Test
+    void segmentSizeThatTheFirstReleaseAcceptedStaysInForce() {
+        assertThat(of(Map.of("segment.bytes", "14")).log().segments().bytes()).isEqualTo(14);
+    }
+
+    @Test
+    void defaultsAreKafkas() {
+        assertThat(TopicSettings.defaults(LogSettings.DEFAULTS))
+                .isEqualTo(new TopicSettings(
+                        LogSettings.DEFAULTS,
+                        "producer",
+                        CompressionLevels.DEFAULTS,
+                        false,
+                        Long.MAX_VALUE,
+                        3_600_000,
+                        Integer.MAX_VALUE - 8,
+                        "delete"));
+    }
+
     /** G2.2 */
     @Test
     void segmentsEndAtDifferentAges(@TempDir Path root) {
