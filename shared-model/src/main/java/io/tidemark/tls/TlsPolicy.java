@@ -53,11 +53,6 @@ public record TlsPolicy(List<String> protocols, List<String> suites) {
         return new TlsPolicy(protocols, suites);
     }
 
-    /** True if the operator has chosen the suites. */
-    public boolean hasOwnSuites() {
-        return !suites.equals(SUITES);
-    }
-
     private static List<String> list(Map<String, String> keys, String key, List<String> standard) {
         String text = keys.getOrDefault(key, "");
         return text.isBlank()

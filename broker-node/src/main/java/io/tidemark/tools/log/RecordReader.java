@@ -16,7 +16,7 @@ final class RecordReader {
 
     private static final int LOG_APPEND_TIME = 0x08;
 
-    /** What a reader gets of a record; {@code checksum} covers key, value and headers. */
+    /** A record as a reader gets it; {@code checksum} covers key, value and headers. */
     record Content(int epoch, boolean marker, long timestamp, int bytes, int checksum) {}
 
     private final BatchCursor batches;

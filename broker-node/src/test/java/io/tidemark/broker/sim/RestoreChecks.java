@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class RestoreChecks {
     private static final Pattern WRITER = Pattern.compile("^\\[(\\S+)] .* broker (\\d+) wrote them itself");
 
-    /** What is known of a partition in doubt. */
+    /** The known facts about a partition in doubt. */
     private static final class Doubt {
         /** The restored broker, those that have joined the ISR of a short leader, and those that came too late. */
         final Set<Integer> behind = new HashSet<>();

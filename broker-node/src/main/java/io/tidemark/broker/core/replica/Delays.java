@@ -47,7 +47,7 @@ final class Delays {
         }
     }
 
-    /** What is left of the sum when a delay begins at {@code beganMs}. */
+    /** Returns the rest of the sum when a delay begins at {@code beganMs}. */
     private long earlierMs(long beganMs) {
         return Math.max(0, sumMs - Math.max(0, beganMs - summedMs) / 4);
     }
