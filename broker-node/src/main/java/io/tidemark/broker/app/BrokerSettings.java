@@ -82,14 +82,11 @@ final class BrokerSettings {
     }
 
     static ReplicaSettings replicas(BrokerConfig config, LeaderLease lease) {
-        return new ReplicaSettings(
+        return ReplicaSettings.of(
                 config.nodeId(),
                 config.replication().lagTimeMaxMs(),
                 config.replication().slowTimeMinMs(),
-                50,
-                500,
                 config.replication().fetchBackoffMs(),
-                20,
                 lease);
     }
 

@@ -55,7 +55,7 @@ final class BrokerProcess {
         this.machine = machine;
         this.incarnation = incarnation;
         this.lease = cluster.leaseMs() < 0 ? LeaderLease.endless() : LeaderLease.of(cluster.leaseMs());
-        this.settings = new ReplicaSettings(machine.id, cluster.lagMs(), 0, 50, 500, 1000, 20, lease);
+        this.settings = ReplicaSettings.of(machine.id, cluster.lagMs(), 0, 1000, lease);
         this.session = cluster.newSession();
         this.directory =
                 DataDirectory.open(machine.disk(), Machine.ROOT, machine.index(), machine.bootEvidence(), incarnation);

@@ -314,7 +314,7 @@ public final class Process {
                 Integer.MAX_VALUE - 8,
                 sim.compacts() ? "compact,delete" : "delete");
         ReplicaSettings replicas =
-                new ReplicaSettings(id(), sim.profile().lagTimeMaxMs(), sim.slows() ? 30 : 0, 50, 500, 200, 20, lease);
+                ReplicaSettings.of(id(), sim.profile().lagTimeMaxMs(), sim.slows() ? 30 : 0, 200, lease);
         for (int i = 0; i < found.size(); i++) {
             PartitionId partition = found.get(i).id();
             partitions.loopOf(partition).recovered(partition, found.get(i).name(), topics, replicas, recovered.get(i));

@@ -22,8 +22,26 @@ public record ReplicaSettings(
         long fetchRetryMs,
         LeaderLease lease) {
 
+    private static final long ALTER_RETRY_MS = 50;
+    private static final long REFUSED_RETRY_MS = 500;
+    private static final long FETCH_RETRY_MS = 20;
+
+    /** Creates settings with the usual values of the three pauses that no configuration key sets. */
+    public static ReplicaSettings of(
+            int self, long lagTimeMaxMs, long slowTimeMinMs, long fetchBackoffMs, LeaderLease lease) {
+        return new ReplicaSettings(
+                self,
+                lagTimeMaxMs,
+                slowTimeMinMs,
+                ALTER_RETRY_MS,
+                REFUSED_RETRY_MS,
+                fetchBackoffMs,
+                FETCH_RETRY_MS,
+                lease);
+    }
+
     /** The default settings of broker {@code self}, with an endless lease and no search for slow replicas. */
     public static ReplicaSettings defaults(int self) {
-        return new ReplicaSettings(self, 30_000, 0, 50, 500, 1000, 20, LeaderLease.endless());
+        return of(self, 30_000, 0, 1000, LeaderLease.endless());
     }
 }

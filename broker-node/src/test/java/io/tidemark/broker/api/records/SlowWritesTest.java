@@ -29,8 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("core")
 class SlowWritesTest extends HandDrivenBroker {
     private static final List<Integer> FOLLOWERS = List.of(2, 3);
-    private static final ReplicaSettings SETTINGS =
-            new ReplicaSettings(1, 30_000, 100, 50, 500, 1000, 20, LeaderLease.endless());
+    private static final ReplicaSettings SETTINGS = ReplicaSettings.of(1, 30_000, 100, 1000, LeaderLease.endless());
 
     /**
      * Writes of 100 ms make neither a timer nor such followers late enough. Only their own duration shows them. With

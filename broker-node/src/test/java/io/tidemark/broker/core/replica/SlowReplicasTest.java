@@ -55,12 +55,7 @@ class SlowReplicasTest {
             sessions.put(id, new SessionClock());
         }
         leader = new Replica(
-                ID,
-                new ReplicaSettings(1, 30_000, slowMs, 50, 500, 1000, 20, LeaderLease.endless()),
-                0,
-                0,
-                0,
-                EpochHistory.EMPTY);
+                ID, ReplicaSettings.of(1, 30_000, slowMs, 1000, LeaderLease.endless()), 0, 0, 0, EpochHistory.EMPTY);
         commit(1, 0, List.copyOf(brokers.keySet()));
         run(20_000);
     }
