@@ -66,7 +66,9 @@ final class QuorumWiring implements Part {
                 .every(COMPARE_HISTORY_MS, "compare the metadata with that of the controllers", history::compareSoon);
     }
 
-    /** Returns once the first image is published. Throws IOException if the controllers refuse the broker permanently. */
+    /**
+     * Returns once the first image is published. Throws IOException if the controllers refuse the broker permanently.
+     */
     @Override
     public void start() throws IOException, InterruptedException {
         int level = history.requireSame();

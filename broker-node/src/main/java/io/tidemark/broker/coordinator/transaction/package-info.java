@@ -6,6 +6,6 @@
  *   Transactions &gt; LoopLinks &gt; LocalCoordinators &gt; CoordinatorHost &gt; MarkerSender &gt; PeerLane
  * </pre>
  *
- * Each class may use those to its right, and all share a {@link io.tidemark.broker.coordinator.transaction.TransactionContext}.
+ * Each class may use those to its right, and all share a {@code TransactionContext}.
  */
 package io.tidemark.broker.coordinator.transaction;

@@ -2,8 +2,8 @@
  * The rules of transactions, as two pure state machines: no I/O, thread, clock, random number or logger.
  *
  * <ul>
- *   <li>{@link io.tidemark.broker.core.transaction.Coordinator} decides the outcome of the transactions of one partition of
- *       {@code __transaction_state}, and sends their markers.
+ *   <li>{@link io.tidemark.broker.core.transaction.Coordinator} decides the outcome of the transactions of one
+ *       partition of {@code __transaction_state}, and sends their markers.
  *   <li>{@link io.tidemark.broker.core.transaction.Participant} runs at the leader of a partition with transactional
  *       records. It admits only batches that the coordinator knows of, and lets each marker end only its own
  *       transaction.

@@ -125,8 +125,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * B1: true if no log but those that {@link #state} names can have lost records that the last run acknowledged. False
-     * if a sync of that run failed, if a damaged checkpoint could hide a loss, or if it was on another boot and
+     * B1: true if no log but those that {@link #state} names can have lost records that the last run acknowledged.
+     * False if a sync of that run failed, if a damaged checkpoint could hide a loss, or if it was on another boot and
      * acknowledged unsynced records of all logs.
      *
      * @param synced true if this run acknowledges only synced records (B16)
@@ -258,9 +258,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * B16: records whether everything acknowledged of that log is synced, durably on return. Pass false before the first
-     * unsynced record is acknowledged. Calls at the same time share a write: all change the set before they wait for the
-     * lock.
+     * B16: records whether everything acknowledged of that log is synced, durably on return. Pass false before the
+     * first unsynced record is acknowledged. Calls at the same time share a write: all change the set before they wait
+     * for the lock.
      */
     void synced(LogName log, boolean everything) throws IOException {
         losses.noteSynced(log, everything);

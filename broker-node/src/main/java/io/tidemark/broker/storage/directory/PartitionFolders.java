@@ -40,8 +40,8 @@ final class PartitionFolders {
     }
 
     /**
-     * Finds the logs, and deletes the remains of removed partitions. Returns the logs that are missing: the expected ones
-     * that were not removed, and those that do not name their topic.
+     * Finds the logs, and deletes the remains of removed partitions. Returns the logs that are missing: the expected
+     * ones that were not removed, and those that do not name their topic.
      */
     Set<LogName> list(Set<LogName> expected) throws IOException {
         Set<LogName> missing = new TreeSet<>(expected);

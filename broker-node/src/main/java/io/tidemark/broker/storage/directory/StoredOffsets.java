@@ -11,7 +11,9 @@ import java.util.OptionalLong;
 public final class StoredOffsets {
     private StoredOffsets() {}
 
-    /** The high watermark that the broker has stored last; empty if there is none, or if this is no broker's directory. */
+    /**
+     * The high watermark that the broker has stored last; empty if there is none, or if this is no broker's directory.
+     */
     public static OptionalLong highWatermark(PartitionFiles files) throws IOException {
         return stored(files, DataDirectory.HIGH_WATERMARKS);
     }
