@@ -67,6 +67,7 @@ final class FlushProgress {
         coveredFrom = segments.holding(recoveryPoint).base();
         List<Segment> dirty = new ArrayList<>();
         if (recoveryPoint < end) {
+            segments.retainExpired(recoveryPoint, dirty);
             for (Segment segment : segments.from(recoveryPoint)) {
                 segment.retain();
                 dirty.add(segment);

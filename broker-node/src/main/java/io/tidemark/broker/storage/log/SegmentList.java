@@ -4,12 +4,12 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -29,8 +29,11 @@ final class SegmentList {
      */
     private final NavigableMap<Long, Segment> byBase;
 
-    /** Segments that have left the log, and whose files still have their names; oldest first. */
-    private final Queue<Segment> expired = new ArrayDeque<>(0);
+    /**
+     * Segments that have left the log, and whose files still have their names; oldest first. Concurrent, because a flush
+     * may begin during their deletion.
+     */
+    private final Queue<Segment> expired = new ConcurrentLinkedQueue<>();
 
     /** Segments that start below this offset have no memory index. */
     private long indexedFrom;
@@ -197,6 +200,22 @@ final class SegmentList {
     /** Takes the first segment out of the log. Its file stays until {@link #deleteExpired}. */
     void expireFirst() {
         expired.add(byBase.pollFirstEntry().getValue());
+    }
+
+    /**
+     * Adds the expired segments that a power loss could bring back, and that may have offsets from {@code offset} on, to
+     * {@code retained}. The caller releases them.
+     */
+    void retainExpired(long offset, List<Segment> retained) {
+        if (offset < first().base()) {
+            List<Segment> named = List.copyOf(expired);
+            for (int i = 0; i < named.size(); i++) {
+                Segment next = i + 1 < named.size() ? named.get(i + 1) : first();
+                if (offset < next.base() && named.get(i).retain()) {
+                    retained.add(named.get(i));
+                }
+            }
+        }
     }
 
     /**

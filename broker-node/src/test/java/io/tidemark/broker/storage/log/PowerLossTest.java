@@ -172,6 +172,20 @@ class PowerLossTest {
         assertThat(course.log.logEndOffset()).isEqualTo(end[0]);
     }
 
+    /** G2.4: the segments come back, and recovery trusts all that is below the recovery point. */
+    @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+    void flushCoversExpiredSegmentsThatStillHaveTheirFiles(@ForAll long seed) throws IOException {
+        Course course = new Course(seed);
+        course.append();
+        course.log.roll();
+        course.log.raiseLogStart(course.log.logEndOffset());
+        course.append();
+        course.log.expireSegments(SegmentLog.NO_CLOCK, 0);
+        course.flush();
+        course.checkpoint = course.log.recoveryPoint();
+        course.losePower();
+    }
+
     private interface Deletion {
         void of(SegmentLog log) throws IOException;
     }
