@@ -2,6 +2,8 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.docs.MetricsPage;
+import io.tidemark.node.MetricName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +48,12 @@ class CustomaryMetricsTest {
 
             Set<String> customary = resource("customary-metrics.txt").lines().collect(Collectors.toSet());
             assertThat(names(Scrape.metrics(scripts.port(6)))).containsAll(customary);
+            assertThat(names(Scrape.metrics(scripts.port(6))))
+                    .as("docs/reference/metrics.md lists every metric")
+                    .filteredOn(name -> !name.matches("(jvm|process)_.*"))
+                    .isSubsetOf(MetricsPage.metrics().stream()
+                            .map(MetricName::prometheusName)
+                            .toList());
             assertThat(Scrape.metrics(scripts.port(6)))
                     .as("a topic without traffic")
                     .containsEntry(BYTES_IN + "{topic=\"silent\"}", 0.0);

@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.app.ProcessCluster.Run;
+import io.tidemark.docs.Page;
 import io.tidemark.quorum.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A newcomer's first minutes: {@code quickstart.sh --keep}, then the commands that it prints and those of the README. */
+/** Runs a newcomer's first commands: those of the README's first screen, and two recipes of the manual. */
 @Tag("cluster")
 class QuickstartScriptTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -47,24 +48,33 @@ class QuickstartScriptTest {
 
     @Test
     void theNextCommandsWorkAsTheyAreShown() throws Exception {
-        String printed = succeeds("scripts/quickstart.sh --keep");
+        List<String> readme = Page.read(ROOT.resolve("README.md")).commandsUnder("Install, run and test").stream()
+                .filter(command -> !command.startsWith("mvn "))
+                .toList();
+        demonstrate(readme.get(0) + " --keep");
+
+        for (String command : readme.subList(1, readme.size() - 1)) {
+            assertThat(succeeds(command)).as(command).doesNotContain("stopped ");
+        }
+        paste("docs/operating/brokers.md", "## Add a broker", "## Retire a broker", "19095");
+        succeeds("scripts/cluster.sh wait-healthy");
+        assertThat(succeeds("scripts/kafka.sh topics --describe --topic t")).containsPattern("Replicas: [0-9,]*4");
+        paste("docs/operating/controllers.md", "For example, controller 104", "If the new controller", "19104");
+        assertThat(succeeds("scripts/cluster.sh quorum members"))
+                .contains("\n104 ", "tolerates the loss of 1 more")
+                .doesNotContain("\n103 ");
+        assertThat(succeeds(readme.get(readme.size() - 1))).contains("stopped: ");
+    }
+
+    /** Runs the demonstration, and then the commands that it prints to use and to remove its cluster. */
+    private void demonstrate(String quickstart) throws Exception {
+        String printed = succeeds(quickstart);
         String[] parts = printed.split("To use it:\n|To end it:\n");
         assertThat(parts).as(printed).hasSize(3);
         for (String command : commands(parts[1])) {
             succeeds(command);
         }
-        for (String command : commandsOfReadme()) {
-            assertThat(succeeds(command)).as(command).doesNotContain("stopped ");
-        }
-        assertThat(run("scripts/quickstart.sh --keep").output()).contains("already holds a cluster");
-        int port = FreePorts.next();
-        paste("docs/OPERATIONS.md", "## Adding a broker", "## A broker is to be replaced", "19095", port);
-        succeeds("scripts/cluster.sh wait-healthy");
-        assertThat(succeeds("scripts/kafka.sh topics --describe --topic t")).containsPattern("Replicas: [0-9,]*4");
-        paste("docs/QUORUM.md", "For example, controller 104", "If the new controller", "19104", FreePorts.next());
-        assertThat(succeeds("scripts/cluster.sh quorum members"))
-                .contains("\n104 ", "tolerates the loss of 1 more")
-                .doesNotContain("\n103 ");
+        assertThat(run(quickstart).output()).contains("already holds a cluster");
         for (String command : commands(parts[2])) {
             succeeds(command);
         }
@@ -72,7 +82,7 @@ class QuickstartScriptTest {
     }
 
     /** Runs the commands of a part of a page as they are, but for the inventory and the port. */
-    private void paste(String page, String from, String to, String port, int free) throws Exception {
+    private void paste(String page, String from, String to, String port) throws Exception {
         String text = Files.readString(ROOT.resolve(page));
         String part = text.substring(text.indexOf(from), text.indexOf(to));
         String commands = part.lines()
@@ -81,19 +91,8 @@ class QuickstartScriptTest {
         assertThat(commands).contains(port, "my.conf");
         Path script = Files.writeString(
                 tree.resolve("pasted"),
-                commands.replace(port, Integer.toString(free)).replace("my.conf", "config/local-3x3.conf"));
+                commands.replace(port, Integer.toString(FreePorts.next())).replace("my.conf", "config/local-3x3.conf"));
         succeeds("bash " + script);
-    }
-
-    /** Those that follow the start of a cluster, but for the one that ends it. */
-    private static List<String> commandsOfReadme() throws IOException {
-        String readme = Files.readString(ROOT.resolve("README.md"));
-        String start = "    scripts/cluster.sh format && scripts/cluster.sh up\n";
-        assertThat(readme).contains(start);
-        String block = readme.substring(readme.indexOf(start) + start.length());
-        List<String> commands = commands(block.substring(0, block.indexOf("\n\n")));
-        assertThat(commands).hasSizeGreaterThan(1).last().isEqualTo("scripts/cluster.sh down");
-        return commands.subList(0, commands.size() - 1);
     }
 
     /** The indented lines; a backslash joins one to the next. */
