@@ -8,7 +8,7 @@
 #   --only CLASS      only this class, by its full or its simple name; may be given more than once
 #   --ci              only the classes of conformance/ci.txt; a failed class runs again only if .ci/unsteady.txt names it
 #   --store           puts the outcome into conformance/kafka-4.3.1.txt (target kafka), or conformance/tidemark.txt and
-#                     docs/CONFORMANCE.md (target tidemark); lines of classes that were not run stay
+#                     docs/internals/kafka-tests.md (target tidemark); lines of classes that were not run stay
 #   --keep DIR        where results and logs go (default: target/conformance)
 #
 # The exit status is 1 if a test that conformance/tidemark.txt has as passing did not pass.

@@ -139,7 +139,7 @@ Made by \`scripts/dev/ecosystem.sh --out docs/internals/libraries.md\`. Each lib
 (\`scripts/dev/ecosystem\`) whose input grows by 1,000 records a second, against three brokers and topics with three
 replicas. Every record carries a number, so that one that is lost, repeated or out of order is noticed. "Again" counts
 repetitions where at-least-once allows them. Exactly-once output is read with \`read_committed\`; such a run also fails
-if a transaction stays open, or if no record was aborted. CI runs all programs but Flink's.
+if a transaction stays open, or if no record was aborted. CI runs all programs but Flink's, in turn.
 
 | library | promise | measured |
 | --- | --- | --- |

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The same script of work with every client of {@link InstalledClients}. The system property
  * {@code tidemark.clients.table} names a file for the tables of client and feature; {@code scripts/dev/clients.sh}
- * makes {@code docs/CLIENTS.md} so.
+ * makes {@code docs/internals/clients.md} so.
  */
 @Tag("long")
 class RealClientsTest {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Clients in other languages log in over TLS in every way, at a broker whose ACLs allow only their user (U8.3, U2.6).
- * The system property {@code tidemark.clients.secured-table} names a file for this part of {@code docs/CLIENTS.md}.
+ * The system property {@code tidemark.clients.secured-table} names a file for this part of {@code docs/internals/clients.md}.
  */
 @Tag("long")
 class SecuredClientsTest {
@@ -53,7 +53,7 @@ class SecuredClientsTest {
             %s
             librdkafka before 2.6.1, and with it the kcat of Debian 12, repeats its own nonce in the last message of SCRAM.
             Kafka 4 refuses that login. Tidemark accepts it if the broker's part of the nonce is whole (U2.6 in
-            [SECURITY-RULES](SECURITY-RULES.md)). franz-go has not been tried.
+            [the rules](security-rules.md)). franz-go has not been tried.
 
             `TlsScanTest` runs sslscan against the listeners with both engines, the quorum's port and the health ports. It
             fails if a port accepts a version below TLS 1.2, a cipher suite with CBC or without forward secrecy, or a
