@@ -3,76 +3,52 @@ package io.tidemark.broker.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.util.ReferenceCountUtil;
 import io.tidemark.broker.security.access.Decisions;
 import io.tidemark.node.Complaints;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayDeque;
-import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves one client connection: hands over requests as they arrive and sends responses in the order of the requests.
- * A request that depends on an earlier one is postponed until that one is answered, and later requests stay behind it.
- * They also stay behind a request that one of the {@link RequestWorkers} has, until its handler has returned.
- * Stops reading while too many requests are outstanding, or while there is no memory for the next one. A request is
- * outstanding until its response has been written to the socket, so a client that does not read its responses is not
- * read either. All state except
- * {@link #unparsed} is confined to the event loop.
+ * Serves one client connection: reads its requests, and closes it when it fails or is idle. The {@link Handover} passes
+ * the requests on, and {@link Responses} sends the answers. Stops reading while either of them is not ready for another
+ * request, while the client is muted, or while there is no memory for the next request. All state is confined to the
+ * event loop.
  */
-final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.Flushable, Guarded {
+final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     private final LoopHost host;
     private final NetSettings settings;
-    private final CallHandler handler;
+    private final Handover handover;
     private final RequestWorkers workers;
     private final Complaints complaints;
     private final String listenerName;
     private final long id;
     private final FrameReader reader;
     private final FrameBudget budget;
-    /** Calls whose response has not been written yet, in order of arrival. */
-    private final ArrayDeque<ConnectionCall> calls = new ArrayDeque<>();
 
     /** Null on a plain listener. */
     private Gate gate;
     /** True while the gate runs a step of a login. */
     private boolean held;
-    /** Runs when all requests have been answered; null if nothing waits for that. */
-    private Runnable whenAnswered;
-    /** The newest call, while it has not been handed over (R4.60); else null. */
-    private ConnectionCall postponed;
-    /** The call whose answer the postponed one waits for; null if none is postponed. */
-    private ConnectionCall awaited;
-    /** The call whose response ends the connection; null if there is none. */
-    private ConnectionCall closing;
-    /** True while the newest request is with a worker, or waits for one. */
-    private boolean withWorker;
-    /** A large request that waits for the answers to all earlier ones, and then until a worker takes it from here. */
-    private final AtomicReference<ByteBuf> unparsed = new AtomicReference<>();
 
     private ChannelHandlerContext context;
+    private Responses responses;
     private InetAddress clientAddress;
     private Decisions decisions;
-    private int outstandingCalls;
-    private long outstandingBytes;
+    /** True while too many requests are outstanding, or the client is muted. */
     private boolean paused;
+
     private boolean delivering;
-    private boolean unflushed;
     /** This connection's place in the queue for memory; null if it does not wait for any. */
     private FrameBudget.Waiter hungry;
     /** When bytes were last received or sent. Written on the event loop only. */
@@ -99,7 +75,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
             FrameBudget budget) {
         this.host = host;
         this.settings = settings;
-        this.handler = handler;
+        this.handover = new Handover(this, handler, workers);
         this.workers = workers;
         this.complaints = complaints;
         this.listenerName = listenerName;
@@ -125,6 +101,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
+        responses = new Responses(this, ctx, settings);
         clientAddress = ctx.channel().remoteAddress() instanceof InetSocketAddress address
                 ? address.getAddress()
                 : InetAddress.getLoopbackAddress();
@@ -132,7 +109,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        usedNanos = System.nanoTime();
+        used();
         if (gate != null && gate.encrypted()) {
             // TLS may deliver bytes outside a read, when no channelReadComplete follows, so the host is not told.
             reader.receivedDecrypted((ByteBuf) message);
@@ -162,13 +139,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         if (mute != null) {
             mute.cancel();
         }
-        if (postponed != null) {
-            postponed.handled();
-            postponed = null;
-        }
-        ReferenceCountUtil.release(unparsed.getAndSet(null));
-        calls.forEach(ConnectionCall::dropAnswer);
-        calls.clear();
+        handover.close();
+        responses.close();
     }
 
     /** Hands over no request for that time, not even one that has been read (U5.5). Called on the event loop only. */
@@ -197,19 +169,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 
+    /** Stops reading because the newest request is not done with. {@link #resume} follows. */
+    void holdBack() {
+        outliveInput();
+        readOrNot();
+    }
+
     private boolean holdsRequestsBack() {
-        return withWorker || postponed != null || paused && reader.unfinished();
+        return handover.busy() || paused && reader.unfinished();
     }
 
     /** True if no further request may be taken from the reader now. */
     private boolean stopped() {
-        return paused || held || withWorker || postponed != null || closing != null;
-    }
-
-    /** Closes the connection once the response to this call is sent, and hands over no further request. */
-    void closeAfter(ConnectionCall call) {
-        closing = call;
-        readOrNot();
+        return paused || held || handover.busy() || responses.closing();
     }
 
     /** The end of the input is reported only after {@link #outliveInput}. */
@@ -268,15 +240,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
     public void holdRequests(Runnable then) {
         held = true;
         readOrNot();
-        afterAllAnswers(then);
-    }
-
-    private void afterAllAnswers(Runnable then) {
-        if (calls.isEmpty()) {
-            then.run();
-        } else {
-            whenAnswered = then;
-        }
+        responses.afterAll(then);
     }
 
     @Override
@@ -292,8 +256,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         }
         delivering = true;
         try {
-            if (postponed != null && !closed && !muted() && awaited.ready()) {
-                handOverInTurn(postponed);
+            if (!closed && !muted()) {
+                handover.retryPostponed();
             }
             while (!closed && !stopped()) {
                 ByteBuf frame = reader.next();
@@ -339,7 +303,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         }
     }
 
-    private void readOrNot() {
+    void readOrNot() {
         if (!closed && !inputEnded) {
             context.channel().config().setAutoRead(!stopped() && hungry == null);
         }
@@ -359,157 +323,30 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
                 frame.release();
             }
         }
-        if (parsed == null) {
-            // A parsed request may take much heap, so it must not have to wait for its turn afterwards.
-            unparsed.set(frame);
-            awaitWorker();
-            afterAllAnswers(this::parseOnWorker);
-            return;
-        }
-        boolean onLoop = RequestWorkers.staysOnLoop(parsed.header().apiKey());
-        ConnectionCall call = new ConnectionCall(this, frame, parsed, onLoop ? null : workersFor(frame));
-        add(call);
-        handOverInTurn(call);
+        handover.accept(frame, parsed);
     }
 
-    /** Counts a call as outstanding, and gives it its place in the order of responses. */
-    void add(ConnectionCall call) {
-        if (!closed) {
-            calls.add(call);
-            hold(1, call.bytes());
-        }
-    }
-
-    private Executor workersFor(ByteBuf frame) {
-        return workers.of(
-                frame.getShort(frame.readerIndex()),
-                frame.readableBytes(),
-                listenerName,
-                identity().principal());
-    }
-
-    private void parseOnWorker() {
-        Executor threads = workersFor(unparsed.get());
-        threads.execute(() -> {
-            ByteBuf frame = unparsed.getAndSet(null);
-            if (frame != null) {
-                ConnectionCall.parseAndHandle(this, frame, threads, handler);
-            }
-        });
-    }
-
-    private void awaitWorker() {
-        withWorker = true;
-        outliveInput();
-        readOrNot();
-    }
-
-    /** Called when the handler of a request has returned on a worker. */
-    void workerDone() {
-        withWorker = false;
-        resume();
-    }
-
-    /** Hands over the newest call, or postpones it. */
-    private void handOverInTurn(ConnectionCall call) {
-        awaited = call.newestNeededOf(calls);
-        postponed = awaited == null ? null : call;
-        if (postponed != null) {
-            outliveInput();
-            readOrNot();
-            return;
-        }
-        if (call.needsWorker()) {
-            awaitWorker();
-        }
-        call.passTo(handler);
-    }
-
-    /** Takes the encoded response of a call, and writes all that are now next in order. Called on the event loop only. */
-    void answered(ConnectionCall call, List<Object> parts) {
-        if (closed) {
-            release(parts);
-            return;
-        }
-        call.answer(parts);
-        hold(0, call.answerBytes());
-        if (call == awaited) {
-            host.execute(this::resume); // not at once: the caller may be in the middle of a partition's work
-        }
-        while (!calls.isEmpty() && calls.peekFirst().ready()) {
-            write(calls.pollFirst());
-        }
-        if (whenAnswered != null && calls.isEmpty()) {
-            Runnable waiting = whenAnswered;
-            whenAnswered = null;
-            waiting.run();
-        }
-    }
-
-    private void write(ConnectionCall call) {
-        long bytes = call.bytes() + call.answerBytes();
-        List<Object> parts = call.takeAnswer();
-        if (parts.isEmpty()) {
-            letGo(1, bytes);
-            return;
-        }
-        ChannelFuture last = null;
-        for (Object part : parts) {
-            last = context.write(part);
-        }
-        last.addListener(call == closing ? ChannelFutureListener.CLOSE : new Sent(bytes));
-        if (!unflushed) {
-            unflushed = true;
-            host.written(this);
-        }
-    }
-
-    /** Counts a request as done once its response has been sent, or has failed to be sent. */
-    private final class Sent implements ChannelFutureListener {
-        private final long bytes;
-
-        private Sent(long bytes) {
-            this.bytes = bytes;
-        }
-
-        @Override
-        public void operationComplete(ChannelFuture future) {
-            usedNanos = System.nanoTime();
-            letGo(1, bytes);
-        }
-    }
-
-    @Override
-    public void flush() {
-        unflushed = false;
-        context.flush();
-    }
-
-    private void hold(int count, long bytes) {
-        outstandingCalls += count;
-        outstandingBytes += bytes;
-        if (!paused && full()) {
+    /** Called when too many requests are outstanding. */
+    void pause() {
+        if (!paused) {
             paused = true;
             readOrNot();
         }
     }
 
-    /** Called when a mute has ended, the awaited call has been answered, or a worker is done. */
-    private void resume() {
+    /** Called when a mute has ended, or the {@link Handover} may be ready for the next request. */
+    void resume() {
         if (!closed) {
-            paused = full() || muted();
+            paused = responses.full() || muted();
             deliver();
             readOrNot();
         }
     }
 
-    private void letGo(int count, long bytes) {
-        outstandingCalls -= count;
-        outstandingBytes -= bytes;
-        if (paused && !closed && !full() && !muted()) {
-            paused = false;
-            deliver();
-            readOrNot();
+    /** Called when a request is no longer outstanding. */
+    void resumeIfPaused() {
+        if (paused && !responses.full() && !muted()) {
+            resume();
         }
     }
 
@@ -530,7 +367,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
             return;
         }
         // The client chooses how long a large request waits, for example behind a fetch, and may be gone by now.
-        boolean waits = unparsed.get() != null;
+        boolean waits = handover.hasUnparsed();
         // Responses that the client does not read do not count as requests in progress.
         if (isIdle(now, maxIdleNanos) || waits && inputEnded && now - usedNanos > maxIdleNanos) {
             closeIdle();
@@ -544,7 +381,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
      * Called on the event loop only.
      */
     boolean isIdle(long now, long nanos) {
-        return !closed && !withWorker && calls.isEmpty() && now - usedNanos > nanos;
+        return !closed && !handover.busy() && responses.allWritten() && now - usedNanos > nanos;
     }
 
     /**
@@ -552,7 +389,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
      * event loop only.
      */
     boolean isAtRest(long now, long nanos) {
-        return outstandingCalls == 0 && isIdle(now, nanos);
+        return responses.allSent() && isIdle(now, nanos);
     }
 
     /** Called on the event loop only. */
@@ -567,8 +404,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
         return usedNanos;
     }
 
-    private boolean full() {
-        return outstandingCalls >= settings.maxOutstandingCalls() || outstandingBytes >= settings.maxOutstandingBytes();
+    void used() {
+        usedNanos = System.nanoTime();
+    }
+
+    Handover handover() {
+        return handover;
+    }
+
+    Responses responses() {
+        return responses;
     }
 
     /** May be called on any thread. */
@@ -614,9 +459,5 @@ final class Connection extends ChannelInboundHandlerAdapter implements LoopHost.
 
     void whenDisconnected(Runnable action) {
         whenDisconnected = action;
-    }
-
-    static void release(List<Object> parts) {
-        parts.forEach(ReferenceCountUtil::release);
     }
 }

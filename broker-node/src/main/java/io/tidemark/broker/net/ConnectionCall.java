@@ -73,7 +73,7 @@ final class ConnectionCall implements Call {
             return;
         }
         ConnectionCall call = new ConnectionCall(connection, frame, parsed, workers);
-        later(connection, () -> connection.add(call));
+        later(connection, () -> connection.responses().add(call));
         call.handleOnWorker(handler);
     }
 
@@ -81,7 +81,7 @@ final class ConnectionCall implements Call {
         return workers != null;
     }
 
-    /** Runs the handler. If that {@link #needsWorker}, {@link Connection#workerDone} follows. */
+    /** Runs the handler. If that {@link #needsWorker}, {@link Handover#workerDone} follows. */
     void passTo(CallHandler handler) {
         if (workers == null) {
             handle(handler);
@@ -109,7 +109,7 @@ final class ConnectionCall implements Call {
             closeConnection(e.toString());
         } finally {
             worker = null;
-            later(connection, connection::workerDone);
+            later(connection, connection.handover()::workerDone);
         }
     }
 
@@ -217,7 +217,7 @@ final class ConnectionCall implements Call {
 
     void dropAnswer() {
         if (answer != null) {
-            Connection.release(takeAnswer());
+            Responses.release(takeAnswer());
         }
     }
 
@@ -233,7 +233,7 @@ final class ConnectionCall implements Call {
 
     @Override
     public void respondAndClose(AbstractResponse response) {
-        onLoop(() -> connection.closeAfter(this));
+        onLoop(() -> connection.responses().closeAfter(this));
         respond(response);
     }
 
@@ -270,9 +270,9 @@ final class ConnectionCall implements Call {
         public void run() {
             List<Object> parts = call.encode(response);
             if (parts != null && call.workers == null) {
-                call.connection.answered(call, parts);
+                call.connection.responses().answered(call, parts);
             } else if (parts != null) {
-                later(call.connection, () -> call.connection.answered(call, parts));
+                later(call.connection, () -> call.connection.responses().answered(call, parts));
             }
         }
     }

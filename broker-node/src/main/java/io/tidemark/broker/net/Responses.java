@@ -1,0 +1,174 @@
+package io.tidemark.broker.net;
+
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/**
+ * Sends the responses of one {@link Connection} in the order of the requests, and counts the outstanding requests. A
+ * request is outstanding until its response has been written to the socket, so a client that does not read its
+ * responses is not read either. Used on the event loop only.
+ */
+final class Responses implements LoopHost.Flushable {
+    private final Connection connection;
+    private final ChannelHandlerContext context;
+    private final NetSettings settings;
+    /** Calls whose response has not been written yet, in order of arrival. */
+    private final ArrayDeque<ConnectionCall> calls = new ArrayDeque<>();
+
+    /** Runs when all requests have been answered; null if nothing waits for that. */
+    private Runnable whenAnswered;
+    /** The call whose response ends the connection; null if there is none. */
+    private ConnectionCall closing;
+
+    private int outstandingCalls;
+    private long outstandingBytes;
+    private boolean unflushed;
+
+    Responses(Connection connection, ChannelHandlerContext context, NetSettings settings) {
+        this.connection = connection;
+        this.context = context;
+        this.settings = settings;
+    }
+
+    /** Counts a call as outstanding, and gives it its place in the order of responses. */
+    void add(ConnectionCall call) {
+        if (connection.open()) {
+            calls.add(call);
+            hold(1, call.bytes());
+        }
+    }
+
+    /** Returns the newest unanswered call that {@code call} depends on; null if there is none. */
+    ConnectionCall neededBy(ConnectionCall call) {
+        return call.newestNeededOf(calls);
+    }
+
+    /** Takes the encoded response of a call, and writes all that are now next in order. */
+    void answered(ConnectionCall call, List<Object> parts) {
+        if (!connection.open()) {
+            release(parts);
+            return;
+        }
+        call.answer(parts);
+        hold(0, call.answerBytes());
+        connection.handover().answered(call);
+        writeReady();
+    }
+
+    private void writeReady() {
+        while (!calls.isEmpty() && calls.peekFirst().ready()) {
+            write(calls.pollFirst());
+        }
+        if (whenAnswered != null && calls.isEmpty()) {
+            Runnable waiting = whenAnswered;
+            whenAnswered = null;
+            waiting.run();
+        }
+    }
+
+    private void write(ConnectionCall call) {
+        long bytes = call.bytes() + call.answerBytes();
+        List<Object> parts = call.takeAnswer();
+        if (parts.isEmpty()) {
+            letGo(bytes);
+        } else {
+            write(parts).addListener(call == closing ? ChannelFutureListener.CLOSE : new Sent(bytes));
+        }
+    }
+
+    /** Returns the future of the last part. */
+    private ChannelFuture write(List<Object> parts) {
+        ChannelFuture last = null;
+        for (Object part : parts) {
+            last = context.write(part);
+        }
+        if (!unflushed) {
+            unflushed = true;
+            connection.host().written(this);
+        }
+        return last;
+    }
+
+    /** Counts a request as done once its response has been sent, or has failed to be sent. */
+    private final class Sent implements ChannelFutureListener {
+        private final long bytes;
+
+        private Sent(long bytes) {
+            this.bytes = bytes;
+        }
+
+        @Override
+        public void operationComplete(ChannelFuture future) {
+            connection.used();
+            letGo(bytes);
+        }
+    }
+
+    @Override
+    public void flush() {
+        unflushed = false;
+        context.flush();
+    }
+
+    private void hold(int count, long bytes) {
+        outstandingCalls += count;
+        outstandingBytes += bytes;
+        if (full()) {
+            connection.pause();
+        }
+    }
+
+    private void letGo(long bytes) {
+        outstandingCalls--;
+        outstandingBytes -= bytes;
+        connection.resumeIfPaused();
+    }
+
+    /** Runs {@code then} when all requests so far have been answered. */
+    void afterAll(Runnable then) {
+        if (calls.isEmpty()) {
+            then.run();
+        } else {
+            whenAnswered = then;
+        }
+    }
+
+    /** Closes the connection once the response to this call is sent, and lets it hand over no further request. */
+    void closeAfter(ConnectionCall call) {
+        closing = call;
+        connection.readOrNot();
+    }
+
+    boolean closing() {
+        return closing != null;
+    }
+
+    /** True if so many requests are outstanding that the connection must not read more. */
+    boolean full() {
+        return outstandingCalls >= settings.maxOutstandingCalls() || outstandingBytes >= settings.maxOutstandingBytes();
+    }
+
+    /** True if all responses have been passed to the channel. */
+    boolean allWritten() {
+        return calls.isEmpty();
+    }
+
+    /** True if all responses have reached the socket. */
+    boolean allSent() {
+        return outstandingCalls == 0;
+    }
+
+    /** Drops the responses of a connection that has ended. */
+    void close() {
+        calls.forEach(ConnectionCall::dropAnswer);
+        calls.clear();
+    }
+
+    static void release(List<Object> parts) {
+        parts.forEach(ReferenceCountUtil::release);
+    }
+}
