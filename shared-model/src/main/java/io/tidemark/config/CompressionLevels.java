@@ -9,6 +9,11 @@ public record CompressionLevels(int gzip, int lz4, int zstd) {
     public static final CompressionLevels DEFAULTS =
             new CompressionLevels(standard("gzip"), standard("lz4"), standard("zstd"));
 
+    /** Brokers accept 0 as their level of gzip, which Kafka's compressor refuses. It counts as the lowest level, 1. */
+    public CompressionLevels {
+        gzip = gzip == 0 ? 1 : gzip;
+    }
+
     static CompressionLevels read(ConfigReader reader) {
         return new CompressionLevels(
                 reader.integer("compression.gzip.level"),

@@ -23,7 +23,7 @@ class SlowValidationTest {
         TopicSettings settings = new TopicSettings(
                 LogSettings.DEFAULTS,
                 "gzip",
-                new CompressionLevels(0, 9, 3),
+                new CompressionLevels(10, 9, 3),
                 false,
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,

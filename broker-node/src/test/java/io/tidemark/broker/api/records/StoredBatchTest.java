@@ -62,6 +62,13 @@ class StoredBatchTest extends HandDrivenBroker {
         assertThat(sizes.get(1)).isPositive().isLessThan(sizes.get(0));
     }
 
+    /** Kafka's compressor refuses that level, which a broker's file or the metadata may hold. */
+    @Test
+    void gzipLevelOfZeroFailsNoWrite() {
+        TopicState topic = configured("compression.type", "gzip", "compression.gzip.level", "0");
+        assertThat(Errors.forCode(produce(topic).errorCode())).isEqualTo(Errors.NONE);
+    }
+
     @Test
     void errorForADecompressionBombNamesTheSetting() {
         TopicState topic = configured();
