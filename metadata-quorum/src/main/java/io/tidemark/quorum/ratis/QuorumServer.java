@@ -83,6 +83,7 @@ public final class QuorumServer implements AutoCloseable {
                 .build();
         try {
             server.start();
+            syncs.logLoaded();
             division = server.getDivision(group.getGroupId());
             if (!joining) {
                 QuorumStorage.takesPart(settings.directory());

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -60,6 +61,13 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
         }
     }
 
+    /** Called once Ratis has read its log. It deletes the newest file if the last process wrote no entry to it. */
+    synchronized void logLoaded() throws IOException {
+        if (NewestLogFile.missing(group) >= 0) {
+            NewestLogFile.forget(group);
+        }
+    }
+
     /** Called before this controller leads or follows in a term: makes the term and its own vote durable. */
     void termBegins() {
         orEnd(() -> QuorumStorage.sync(current));
@@ -68,6 +76,7 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
     /** Called when a snapshot has arrived in full, before Ratis deletes the snapshots and the log that it replaces. */
     void snapshotReceived() {
         orEnd(() -> syncReceived(group.resolve("tmp")));
+        orEnd(() -> NewestLogFile.forget(group));
     }
 
     private static void syncReceived(Path folder) throws IOException {
@@ -102,6 +111,14 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** Ratis calls this before it removes entries that the leader does not have, which may delete the newest file. */
+    @Override
+    public synchronized CompletableFuture<Void> truncate(long index) {
+        orEnd(() -> NewestLogFile.forget(group));
+        close();
+        return CompletableFuture.completedFuture(null);
+    }
+
     private static boolean isStillThere(OpenSegment segment) throws IOException {
         try {
             return Objects.equals(key(segment.path()), segment.key());
@@ -112,7 +129,9 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
 
     private OpenSegment openSegment() throws IOException {
         for (Path file : list(current)) {
-            if (SegmentFile.parse(file).filter(SegmentFile::isOpen).isPresent()) {
+            Optional<SegmentFile> segment = SegmentFile.parse(file).filter(SegmentFile::isOpen);
+            if (segment.isPresent()) {
+                NewestLogFile.beginsAt(group, segment.get().first());
                 return new OpenSegment(file, key(file), FileChannel.open(file));
             }
         }

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  *   <li>sets the log aside and joins the quorum again ({@link QuorumJoin}), if the others have a majority without it.
  * </ol>
  *
- * The first two leave the log and the vote as they are, so the controller keeps every promise that it has made.
+ * The first two leave the log and the vote as they are, so the controller keeps every promise that it has made. If the
+ * end of the log is lost, only the third is safe (R7.103).
  */
 final class SnapshotRepair {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRepair.class);
@@ -43,7 +44,7 @@ final class SnapshotRepair {
      * The snapshot that the log continues from, and what is wrong with it.
      *
      * @param term {@link Replay#ANY_TERM} if no file name shows it
-     * @param index -1 if no file name shows it
+     * @param index -1 if no file name shows it, or if no snapshot can make up for the loss
      */
     private record Loss(String what, long term, long index) {}
 
@@ -70,6 +71,13 @@ final class SnapshotRepair {
     private static Loss lossIn(Path group) throws IOException {
         Path snapshots = group.resolve(NodeFiles.SNAPSHOTS);
         Path current = group.resolve(NodeFiles.CURRENT);
+        long missing = NewestLogFile.missing(group);
+        if (missing >= 0) {
+            return new Loss(
+                    current + " has lost the end of its log, the file that begins at index " + missing,
+                    Replay.ANY_TERM,
+                    -1);
+        }
         Optional<KeyframeFile> latest = list(snapshots).stream()
                 .map(SnapshotRepair::withoutDigestSuffix)
                 .flatMap(file -> KeyframeFile.parse(file).stream())

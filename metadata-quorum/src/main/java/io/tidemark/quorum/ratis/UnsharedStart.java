@@ -71,7 +71,8 @@ final class UnsharedStart {
                 return;
             }
         }
-        // Delete this file first: without a log and a snapshot it would show that both were lost.
+        // Delete these files first: without a log and a snapshot they would show that both were lost.
+        NewestLogFile.forget(current.getParent());
         Files.deleteIfExists(current.resolve("raft-meta.conf"));
         for (LogSegmentPath segment : segments) {
             LOG.info(

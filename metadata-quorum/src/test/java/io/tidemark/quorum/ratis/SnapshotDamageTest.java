@@ -11,6 +11,7 @@ import io.tidemark.node.Uuids;
 import io.tidemark.quorum.TestNodes;
 import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.NodeFiles;
+import io.tidemark.quorum.files.SegmentFile;
 import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -143,6 +144,45 @@ class SnapshotDamageTest {
         }
         quorum.startNode(away);
         assertSound(away);
+    }
+
+    @Test
+    void onlyControllerDoesNotStartWithoutTheEndOfItsLog() throws Exception {
+        start(1);
+        writeAndPurge();
+        write();
+        quorum.kill(ONLY);
+        List<SegmentFile> log = logFiles(ONLY);
+        assertThat(log).hasSizeGreaterThan(1);
+        for (int newest = log.size() - 1; newest >= 0; newest--) {
+            Files.delete(log.get(newest).path());
+            assertThatThrownBy(() -> quorum.startNode(ONLY))
+                    .isInstanceOf(DirectoryException.class)
+                    .hasMessageContainingAll("has lost the end of its log", "Restore");
+        }
+    }
+
+    @Test
+    void controllerThatHasLostItsLogButNotItsSnapshotJoinsLikeANewOne() throws Exception {
+        start(3);
+        writeAndPurge();
+        write();
+        quorum.converged();
+        int forgetful = quorum.follower().nodeId();
+        quorum.kill(forgetful);
+        for (SegmentFile file : logFiles(forgetful)) {
+            Files.delete(file.path());
+        }
+        quorum.startNode(forgetful);
+        assertThat(quorum.directory(forgetful).resolve(QuorumStorage.SET_ASIDE)).exists();
+        assertSound(forgetful);
+        assertThat(quorum.leader().members().voters()).hasSize(3);
+    }
+
+    private List<SegmentFile> logFiles(int id) throws IOException {
+        return NodeFiles.scan(quorum.directory(id)).segments().stream()
+                .filter(file -> file.path().getParent().endsWith(NodeFiles.CURRENT))
+                .toList();
     }
 
     private void start(int controllers) throws IOException {
