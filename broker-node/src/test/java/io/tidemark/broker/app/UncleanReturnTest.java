@@ -25,13 +25,16 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -203,6 +206,70 @@ class UncleanReturnTest {
             assertThat(read(cluster)).isEqualTo(acked);
             assertThat(others).allMatch(id -> page(cluster, id, "/problems").isEmpty());
             assertThat(page(cluster, restored, "/problems")).isEmpty();
+        }
+    }
+
+    /** B26: all records of the copy are below its high watermark, so nothing but the comparison can cast doubt on them. */
+    @Test
+    void coordinatorsOnASnapshotAnswerNothingBeforeTheLogsAreCompared(@TempDir Path root) throws Exception {
+        List<String> internal = List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME);
+        Map<String, String> settings = new HashMap<>(SETTINGS);
+        settings.putAll(Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, settings)) {
+            createTopic(cluster, 3, 2);
+            commitAndFence(cluster, 5);
+            internal.forEach(topic -> cluster.awaitIsr(topic, 0, 3));
+            Path checkpoint = cluster.directory(1).resolve("replication-offset-checkpoint");
+            Awaitility.await("the checkpoint of both high watermarks")
+                    .atMost(BrokerCluster.PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> Files.readAllLines(checkpoint).stream()
+                                    .filter(line -> line.matches("__\\w+ 0 [1-9]"))
+                                    .count()
+                            == 2);
+            copy(cluster.directory(1), root.resolve("copy"));
+            cluster.stop(3);
+            internal.forEach(topic -> cluster.awaitIsr(topic, 0, 2));
+            commitAndFence(cluster, 9);
+            int epoch = cluster.partition(internal.get(0), 0).leaderEpoch();
+            cluster.quorum().kill(101);
+            cluster.kill(2);
+            cluster.kill(1);
+            cluster.quorum().startNode(101);
+            damage(cluster.directory(1), Damage.OLDER_COPY, root.resolve("copy"));
+            cluster.start(1);
+            Awaitility.await("the election of the restored broker")
+                    .atMost(BrokerCluster.PATIENCE)
+                    .until(() -> internal.stream()
+                                    .map(topic -> cluster.partition(topic, 0))
+                                    .allMatch(state -> state != null && state.leader() == 1)
+                            && cluster.partition(internal.get(0), 0).leaderEpoch() > epoch);
+
+            try (Admin admin = GroupClients.admin(cluster)) {
+                Future<OffsetAndMetadata> offset = admin.listConsumerGroupOffsets("group")
+                        .partitionsToOffsetAndMetadata()
+                        .thenApply(offsets -> offsets.get(new TopicPartition(TOPIC, 0)));
+                Future<TransactionDescription> transaction =
+                        admin.describeTransactions(List.of("id")).description("id");
+                Awaitility.await("that neither coordinator answers")
+                        .during(Duration.ofSeconds(1))
+                        .untilAsserted(() -> assertThat(List.of(offset.isDone(), transaction.isDone()))
+                                .containsOnly(false));
+                cluster.start(2);
+                assertThat(offset.get().offset()).isEqualTo(9);
+                assertThat(transaction.get().producerEpoch()).isEqualTo(1);
+            }
+        }
+    }
+
+    /** Commits an offset of "group", and gives the transactional id "id" its next epoch. */
+    private static void commitAndFence(BrokerCluster cluster, long offset) throws Exception {
+        try (Admin admin = GroupClients.admin(cluster)) {
+            admin.alterConsumerGroupOffsets(
+                            "group", Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(offset)))
+                    .all()
+                    .get();
+            admin.fenceProducers(List.of("id")).all().get();
         }
     }
 

@@ -34,14 +34,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Loads a group coordinator from its partition: all records from the log start offset to the log end offset that the
- * log had when this broker became the leader. It first waits until all of them are committed. Until then the high
- * watermark may be lower than what the former leader has acknowledged, and an answer could contain an older offset;
- * clients receive COORDINATOR_LOAD_IN_PROGRESS. Offsets of topics that were deleted meanwhile are left out (B23).
+ * log had when this broker became the leader. It first waits until all of them are committed, and until no
+ * longer log can take over (B26). Before that an answer could contain an older offset than the former leader has
+ * acknowledged; clients receive COORDINATOR_LOAD_IN_PROGRESS. Offsets of topics that were deleted meanwhile are left
+ * out (B23).
  */
 final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetsLoader.class);
     private static final int THREADS = 2;
     private static final long REPAIR_WAIT_MS = 200;
+    private static final long COMPARISON_WAIT_MS = 100;
     /** The loader reports progress after this many offsets, so that the coordinator can drop older snapshots. */
     private static final long FINISH_EVERY = 16_384;
 
@@ -137,7 +139,11 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
                             if (!over && highWatermark >= host.replica().logEnd()) {
                                 over = true;
                                 host.coordinator().removeMarkListener(this);
-                                submit(Load.this, Load.this::replayAll);
+                                if (host.replica().mayGiveWay()) {
+                                    awaitComparison();
+                                } else {
+                                    submit(Load.this, Load.this::replayAll);
+                                }
                             }
                         }
 
@@ -149,6 +155,16 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
                         }
                     }),
                     () -> elections.failed(attempt, lost()));
+        }
+
+        /** B26: the log may be an old copy. Time alone can end that doubt, so no event announces its end. */
+        private void awaitComparison() {
+            CompletableFuture.delayedExecutor(COMPARISON_WAIT_MS, TimeUnit.MILLISECONDS)
+                    .execute(() -> {
+                        if (elections.counts(attempt)) {
+                            awaitCommitted();
+                        }
+                    });
         }
 
         private void replayAll() {

@@ -117,7 +117,12 @@ public final class CoordinatorHost implements MarkListener {
         if (retired) {
             return ErrorCode.NOT_COORDINATOR;
         }
-        return coordinator == null || !coordinator.isLoaded() ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NONE;
+        // B26: a log that may give way may be an old copy.
+        return coordinator == null
+                        || !coordinator.isLoaded()
+                        || partition.replica().mayGiveWay()
+                ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+                : ErrorCode.NONE;
     }
 
     public LogName name() {

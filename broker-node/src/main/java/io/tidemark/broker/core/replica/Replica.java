@@ -434,6 +434,11 @@ public final class Replica {
         return leading != null && leading.state().comparison().waitsForSecond();
     }
 
+    /** B26: true if this replica leads after a loss of the whole ISR, and may still give way to a longer log. */
+    public boolean mayGiveWay() {
+        return leading != null && leading.state().comparison().undecided();
+    }
+
     /** True if a reassignment is adding this replica and is not complete. */
     public boolean isAdded() {
         return state != null && state.adding().contains(settings.self());
