@@ -82,6 +82,10 @@ final class RequestParser {
         if (key != ApiKeys.PRODUCE && bytes > MAX_BYTES_WITHOUT_RECORDS) {
             throw new InvalidFrameException("a " + key + " request of " + bytes + " bytes is too large");
         }
+        if (!quick && !RequestSizes.isSmall(key.id, bytes) && CollidingRows.areIn(key, version, frame)) {
+            throw new InvalidFrameException("a " + key + " request has thousands of rows whose keys repeat or have the"
+                    + " same hash code; send each once, in smaller requests");
+        }
         int quickFields = key == ApiKeys.FETCH ? QUICK_FETCH_FIELDS : QUICK_PRODUCE_FIELDS;
         int maxFields = quick ? quickFields : RequestFields.MAX_FIELDS;
         try {
