@@ -71,6 +71,15 @@ public interface Call extends Frame {
         return false;
     }
 
+    /**
+     * Lets a handler go on with this request in later turns of its event loop (X22). Until the returned task is run, the
+     * frame stays valid and no later request of the connection is handed over. Called on the event loop only, before
+     * the handler returns.
+     */
+    default Runnable continueLater() {
+        return () -> {};
+    }
+
     /** Returns the threads for batches that are slow to validate; null if there are none. */
     default Executor slowValidation() {
         return null;

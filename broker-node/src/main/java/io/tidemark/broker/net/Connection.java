@@ -6,19 +6,19 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.tidemark.broker.security.access.Decisions;
 import io.tidemark.node.Complaints;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves one client connection: reads its requests, and closes it when it fails or is idle. The {@link Handover} passes
+ * Serves one client connection: reads its requests, and closes it when it fails. The {@link Handover} passes
  * the requests on, and {@link Responses} sends the answers. Stops reading while either of them is not ready for another
  * request, while the client is muted, or while there is no memory for the next request. All state is confined to the
  * event loop.
@@ -35,6 +35,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
     private final long id;
     private final FrameReader reader;
     private final FrameBudget budget;
+    private final RequestMemory memory;
+    private final IdleWatch idleWatch;
 
     /** Null on a plain listener. */
     private Gate gate;
@@ -49,12 +51,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
     private boolean paused;
 
     private boolean delivering;
-    /** This connection's place in the queue for memory; null if it does not wait for any. */
-    private FrameBudget.Waiter hungry;
-    /** When bytes were last received or sent. Written on the event loop only. */
-    private volatile long usedNanos;
-    /** Unsent bytes at the last check for idle connections. */
-    private long unsentBytes;
     /** Null if this connection has never been muted. */
     private Mute mute;
     /** True if the client has closed the connection while its last requests were held back. */
@@ -82,7 +78,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
         this.id = id;
         this.budget = budget;
         this.reader = new FrameReader(host.frames(), settings.maxRequestBytes(), budget);
-        this.usedNanos = System.nanoTime();
+        this.memory = new RequestMemory(this, reader, budget);
+        this.idleWatch = new IdleWatch(this, reader, budget);
     }
 
     /**
@@ -109,7 +106,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        used();
+        idleWatch.used();
         if (gate != null && gate.encrypted()) {
             // TLS may deliver bytes outside a read, when no channelReadComplete follows, so the host is not told.
             reader.receivedDecrypted((ByteBuf) message);
@@ -132,10 +129,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
         if (!delivering) {
             reader.close();
         }
-        if (hungry != null) {
-            budget.forget(hungry);
-            hungry = null;
-        }
+        memory.close();
         if (mute != null) {
             mute.cancel();
         }
@@ -169,19 +163,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
         context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 
-    /** Stops reading because the newest request is not done with. {@link #resume} follows. */
+    /** Stops reading because the newest request cannot go on yet. {@link #resume} follows. */
     void holdBack() {
         outliveInput();
         readOrNot();
     }
 
     private boolean holdsRequestsBack() {
-        return handover.busy() || paused && reader.unfinished();
+        return handover.busy() || reader.growing() || paused && reader.unfinished();
     }
 
     /** True if no further request may be taken from the reader now. */
-    private boolean stopped() {
-        return paused || held || handover.busy() || responses.closing();
+    boolean stopped() {
+        return paused || held || handover.busy() || reader.growing() || responses.closing();
     }
 
     /** The end of the input is reported only after {@link #outliveInput}. */
@@ -246,8 +240,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
     @Override
     public void resumeRequests() {
         held = false;
+        goOn();
+    }
+
+    /** Hands over the requests that have been read, and reads again if nothing else forbids it. */
+    void goOn() {
         deliver();
         readOrNot();
+        host.wake(); // No read may be in progress whose turn would write the batches of these requests.
     }
 
     private void deliver() {
@@ -274,38 +274,24 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
                 reader.close();
             } else if (inputEnded && !holdsRequestsBack()) {
                 context.close();
-            } else if (reader.missing() > 0 && hungry == null && !stopped()) {
-                awaitMemory();
+            } else if (reader.missing() > 0 && !stopped()) {
+                memory.await();
             }
         }
     }
 
-    private void awaitMemory() {
-        hungry = new FrameBudget.Waiter(reader.missing(), source -> host.execute(() -> retry(source)));
-        readOrNot();
-        budget.await(hungry);
-    }
-
-    private void retry(FrameBudget source) {
-        hungry = null;
-        if (closed || stopped()) {
-            // The connection asks for memory again when it resumes reading.
-            if (source != budget) {
-                budget.favourEnds();
-            }
-        } else {
-            reader.feedFrom(source);
-            deliver();
-            readOrNot();
-        }
-        if (hungry == null) {
-            budget.wakeNext();
+    /** Runs the task on the event loop, unless that has ended. May be called on any thread. */
+    void later(Runnable task) {
+        try {
+            host.eventLoop().execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("connection {} has ended with its event loop", id);
         }
     }
 
     void readOrNot() {
         if (!closed && !inputEnded) {
-            context.channel().config().setAutoRead(!stopped() && hungry == null);
+            context.channel().config().setAutoRead(!stopped() && !memory.awaited());
         }
     }
 
@@ -338,8 +324,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
     void resume() {
         if (!closed) {
             paused = responses.full() || muted();
-            deliver();
-            readOrNot();
+            goOn();
         }
     }
 
@@ -350,48 +335,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
         }
     }
 
-    /**
-     * Closes this connection if it has no request in progress and has been silent for longer than {@code maxIdleNanos}.
-     * Also closes it if other connections wait for memory while this one has held an unfinished frame for longer than
-     * {@code patienceNanos} without receiving more of it, or a large request that cannot start. Called on the event loop
-     * only.
-     */
-    void closeIfIdle(long now, long maxIdleNanos, long patienceNanos) {
-        ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
-        long left = unsent == null ? 0 : unsent.totalPendingWriteBytes() - unsent.currentProgress();
-        if (left != unsentBytes) {
-            unsentBytes = left;
-            usedNanos = now; // a large response is being sent
-        }
-        if (closed) {
-            return;
-        }
-        // The client chooses how long a large request waits, for example behind a fetch, and may be gone by now.
-        boolean waits = handover.hasUnparsed();
-        // Responses that the client does not read do not count as requests in progress.
-        if (isIdle(now, maxIdleNanos) || waits && inputEnded && now - usedNanos > maxIdleNanos) {
-            closeIdle();
-        } else if ((waits || reader.unfinished()) && budget.exhausted() && now - usedNanos > patienceNanos) {
-            close("request memory is exhausted and this client's request has stalled");
-        }
-    }
-
-    /**
-     * True if no request waits for its response, and no bytes have been received or sent for longer than {@code nanos}.
-     * Called on the event loop only.
-     */
-    boolean isIdle(long now, long nanos) {
-        return !closed && !handover.busy() && responses.allWritten() && now - usedNanos > nanos;
-    }
-
-    /**
-     * Like {@link #isIdle}, but false while the client is still receiving a response, however slowly. Called on the
-     * event loop only.
-     */
-    boolean isAtRest(long now, long nanos) {
-        return responses.allSent() && isIdle(now, nanos);
-    }
-
     /** Called on the event loop only. */
     void closeIdle() {
         LOG.debug("closing the idle connection {} from {}", id, clientAddress); // at debug level, since this is routine
@@ -399,13 +342,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
         context.close();
     }
 
-    /** When bytes were last received or sent, as of {@link System#nanoTime}. May be called on any thread. */
-    long usedNanos() {
-        return usedNanos;
+    IdleWatch idleWatch() {
+        return idleWatch;
     }
 
-    void used() {
-        usedNanos = System.nanoTime();
+    Channel channel() {
+        return context.channel();
+    }
+
+    boolean inputEnded() {
+        return inputEnded;
     }
 
     Handover handover() {

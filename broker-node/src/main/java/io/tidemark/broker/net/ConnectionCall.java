@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -66,14 +65,14 @@ final class ConnectionCall implements Call {
         try {
             parsed = connection.open() ? RequestParser.parse(frame.nioBuffer()) : null;
         } catch (InvalidFrameException | Error e) {
-            later(connection, () -> connection.close(e instanceof Error ? e.toString() : e.getMessage()));
+            connection.later(() -> connection.close(e instanceof Error ? e.toString() : e.getMessage()));
         }
         if (parsed == null) {
             frame.release();
             return;
         }
         ConnectionCall call = new ConnectionCall(connection, frame, parsed, workers);
-        later(connection, () -> connection.responses().add(call));
+        connection.later(() -> connection.responses().add(call));
         call.handleOnWorker(handler);
     }
 
@@ -109,13 +108,23 @@ final class ConnectionCall implements Call {
             closeConnection(e.toString());
         } finally {
             worker = null;
-            later(connection, connection.handover()::workerDone);
+            connection.later(connection.handover()::workerDone);
         }
     }
 
     @Override
     public boolean onWorker() {
         return worker == Thread.currentThread();
+    }
+
+    @Override
+    public Runnable continueLater() {
+        frame.retain();
+        connection.handover().slicesBegin();
+        return () -> {
+            frame.release();
+            connection.later(connection.handover()::slicesDone);
+        };
     }
 
     @Override
@@ -209,6 +218,17 @@ final class ConnectionCall implements Call {
         }
     }
 
+    /** Takes the first parts of the response if it has more than that many; else returns null. */
+    List<Object> takePortion(int parts) {
+        if (answer.size() <= parts) {
+            return null;
+        }
+        List<Object> first = answer.subList(0, parts);
+        List<Object> portion = List.copyOf(first);
+        first.clear();
+        return portion;
+    }
+
     List<Object> takeAnswer() {
         List<Object> parts = answer;
         answer = List.of();
@@ -272,7 +292,7 @@ final class ConnectionCall implements Call {
             if (parts != null && call.workers == null) {
                 call.connection.responses().answered(call, parts);
             } else if (parts != null) {
-                later(call.connection, () -> call.connection.responses().answered(call, parts));
+                call.connection.later(() -> call.connection.responses().answered(call, parts));
             }
         }
     }
@@ -281,15 +301,7 @@ final class ConnectionCall implements Call {
         if (connection.host().inLoop()) {
             task.run();
         } else {
-            later(connection, task);
-        }
-    }
-
-    private static void later(Connection connection, Runnable task) {
-        try {
-            connection.host().eventLoop().execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("connection {} has ended with its event loop", connection.id());
+            connection.later(task);
         }
     }
 

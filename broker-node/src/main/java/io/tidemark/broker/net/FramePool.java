@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -64,7 +65,11 @@ public final class FramePool {
         return reserved(bytes, budget);
     }
 
-    private ByteBuf reserved(int bytes, FrameBudget budget) {
+    /**
+     * Like {@link #take}, for bytes that the caller has reserved in the budget. May be called on any thread for more than
+     * {@link #MAX_POOLED_BYTES}.
+     */
+    ByteBuf reserved(int bytes, FrameBudget budget) {
         Memory memory = null;
         try {
             memory = bytes > MAX_POOLED_BYTES ? memory(bytes, UNPOOLED) : pooled(bytes);
@@ -107,8 +112,10 @@ public final class FramePool {
     }
 
     private void giveBack(Memory memory) {
-        if (closed || memory.sizeClass == UNPOOLED) {
+        if (closed) {
             memory.free();
+        } else if (memory.sizeClass == UNPOOLED) {
+            ForkJoinPool.commonPool().execute(memory::free); // X22: the kernel takes back each page
         } else if (onLoop.getAsBoolean()) {
             keep(memory);
         } else {

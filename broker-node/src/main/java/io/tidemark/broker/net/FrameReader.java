@@ -6,6 +6,8 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import java.util.ArrayDeque;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Cuts the bytes of one connection into frames (a length of four bytes, then that many bytes). The socket reads
@@ -17,6 +19,9 @@ import java.util.Set;
  * has shown that it sends such frames), and four times the bytes received of this frame. A client can therefore make
  * the broker hold only a multiple of what it sends. A frame far larger than predicted costs copying about a third of
  * its bytes.
+ *
+ * <p>New memory takes milliseconds per MiB to clear, so a client's reader has large buffers allocated on another thread
+ * (X22). It is {@link #growing} meanwhile.
  */
 public final class FrameReader {
     private static final int LENGTH_BYTES = 4;
@@ -49,6 +54,11 @@ public final class FrameReader {
     /** The size that the budget refused for the next read; 0 if none. */
     private int missing;
 
+    /** Null if this reader allocates all its buffers itself. */
+    private Consumer<Supplier<ByteBuf>> largeAllocations;
+
+    private boolean growing;
+
     /** {@code maxFrameBytes} limits the announced length of a frame. */
     public FrameReader(FramePool pool, int maxFrameBytes) {
         this(pool, maxFrameBytes, FrameBudget.UNLIMITED);
@@ -63,6 +73,26 @@ public final class FrameReader {
         this.maxFrameBytes = maxFrameBytes;
         this.budget = budget;
         this.source = budget;
+    }
+
+    /** {@code elsewhere} must run each allocation on another thread, and pass the result to {@link #grown}. */
+    void allocateLargeBuffers(Consumer<Supplier<ByteBuf>> elsewhere) {
+        largeAllocations = elsewhere;
+    }
+
+    /** True while this reader waits for a larger buffer. The channel should not read meanwhile. */
+    boolean growing() {
+        return growing;
+    }
+
+    /** Takes over the buffer that this reader has waited for. */
+    void grown(ByteBuf larger) {
+        growing = false;
+        if (pending == null || pending.readableBytes() >= larger.capacity()) {
+            larger.release(); // The connection has ended, or its input has, and was then read to its end.
+        } else {
+            moveTo(larger);
+        }
     }
 
     /** Returns the channel's receive allocator. Each buffer that it allocates must be passed to {@link #received}. */
@@ -123,7 +153,7 @@ public final class FrameReader {
      */
     public ByteBuf next() throws InvalidFrameException {
         ByteBuf frame = cut();
-        while (frame == null && missing == 0 && hasDecrypted()) {
+        while (frame == null && missing == 0 && !growing && hasDecrypted()) {
             copyDecrypted();
             frame = cut();
         }
@@ -240,18 +270,31 @@ public final class FrameReader {
     private void makeRoom(int have, long need) {
         int bound = Math.max(UNPROVEN, Math.max(predicted, (int) Math.min(Integer.MAX_VALUE, (long) GROWTH * have)));
         int target = (int) Math.min(need, bound);
-        if (pending.readerIndex() == 0 && pending.capacity() >= target && pending.isWritable()) {
+        // The bound rises with every read. A large buffer follows it only when it is full, or for the last time.
+        boolean suffices = pending.capacity() >= target || pending.capacity() > MAX_PREDICTED && target < need;
+        if (growing || pending.readerIndex() == 0 && suffices && pending.isWritable()) {
             missing = 0;
             return;
         }
         int size = Math.max(target, have + 1);
-        ByteBuf larger = pool.tryTake(size, source);
-        missing = larger == null ? size : 0;
-        if (larger != null) {
-            larger.writeBytes(pending);
-            pending.release();
-            pending = larger;
+        FrameBudget from = source;
+        missing = from.tryReserve(size) ? 0 : size;
+        if (missing > 0) {
+            return;
         }
+        if (size > FramePool.MAX_POOLED_BYTES && largeAllocations != null) {
+            growing = true;
+            largeAllocations.accept(() -> pool.reserved(size, from));
+        } else {
+            moveTo(pool.reserved(size, from));
+        }
+    }
+
+    private void moveTo(ByteBuf larger) {
+        larger.writeBytes(pending);
+        pending.release();
+        pending = larger;
+        missing = 0;
     }
 
     /** Checks whether there is memory for a read, without keeping it: an idle connection holds no memory. */

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * <ul>
  *   <li>it is postponed, until an earlier request that it depends on is answered (R4.60);
- *   <li>a worker has it, until its handler has returned (X22).
+ *   <li>a worker has it, until its handler has returned (X22);
+ *   <li>its handler goes on with it in later turns ({@link Call#continueLater}).
  * </ul>
  *
  * All state except {@link #unparsed} is confined to the event loop.
@@ -29,6 +30,8 @@ final class Handover {
     private ConnectionCall awaited;
     /** True while the newest request is with a worker, or waits for one. */
     private boolean withWorker;
+    /** True while the newest request is handled in slices. */
+    private boolean sliced;
 
     Handover(Connection connection, CallHandler handler, RequestWorkers workers) {
         this.connection = connection;
@@ -38,7 +41,7 @@ final class Handover {
 
     /** True if later requests must stay behind the newest one. */
     boolean busy() {
-        return withWorker || postponed != null;
+        return withWorker || sliced || postponed != null;
     }
 
     /** True if a large request has not been parsed yet. */
@@ -92,6 +95,16 @@ final class Handover {
             // Not at once: the caller may be in the middle of a partition's work.
             connection.host().execute(connection::resume);
         }
+    }
+
+    void slicesBegin() {
+        sliced = true;
+        connection.holdBack();
+    }
+
+    void slicesDone() {
+        sliced = false;
+        connection.resume();
     }
 
     // ---- workers ----

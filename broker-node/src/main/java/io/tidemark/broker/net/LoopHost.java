@@ -14,12 +14,17 @@ import java.util.function.Consumer;
  * Runs one network event loop: its connections, and at most one {@link HostedLoop}. A turn runs the hosted loop and
  * then flushes the connections that have unsent responses. A turn follows the reads of a connection and each
  * {@link #wake} (several wake-ups before a turn are one), and runs at the deadline of the hosted loop.
+ *
+ * <p>Netty looks at its sockets only when it has no task left. So turns that wake each other give way to the sockets
+ * every few milliseconds (X22).
  */
 public final class LoopHost implements HostedLoop.Waker {
     /** A connection that has written data but not flushed it. */
     public interface Flushable {
         void flush();
     }
+
+    private static final long MOST_MS_WITHOUT_READS = 3;
 
     private final EventLoop eventLoop;
     private final int index;
@@ -36,6 +41,9 @@ public final class LoopHost implements HostedLoop.Waker {
      * until then.
      */
     private boolean reading;
+
+    /** The time that turns have taken since the sockets were last known to be looked at. */
+    private long busyMs;
 
     private Future<?> timer;
     private MonoTime timerAt;
@@ -123,6 +131,7 @@ public final class LoopHost implements HostedLoop.Waker {
     /** Called on the event loop only. */
     public void readComplete() {
         reading = false;
+        busyMs = 0;
         turn();
     }
 
@@ -137,18 +146,30 @@ public final class LoopHost implements HostedLoop.Waker {
         turn();
     }
 
+    /** Runs the task when the event loop has looked at its sockets again. Called on the event loop only. */
+    void afterReads(Runnable task) {
+        eventLoop.schedule(task, 0, TimeUnit.NANOSECONDS);
+    }
+
     private void takeWokenTurn() {
-        if (awake.get()) {
+        if (!awake.get()) {
+            return;
+        }
+        if (busyMs > MOST_MS_WITHOUT_READS) {
+            busyMs = 0;
+            afterReads(wokenTurn);
+        } else {
             turn();
         }
     }
 
     private void turn() {
         awake.set(false);
+        MonoTime begun = now();
         HostedLoop loop = hosted;
         if (loop != null) {
             try {
-                loop.runOnce(now());
+                loop.runOnce(begun);
                 arm(loop.nextDeadline());
             } catch (Throwable failure) {
                 hosted = null;
@@ -159,6 +180,7 @@ public final class LoopHost implements HostedLoop.Waker {
             written.get(i).flush();
         }
         written.clear();
+        busyMs += now().since(begun);
     }
 
     /**

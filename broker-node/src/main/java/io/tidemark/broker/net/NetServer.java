@@ -150,8 +150,10 @@ public final class NetServer implements AutoCloseable {
             host.eventLoop().execute(() -> {
                 long now = System.nanoTime();
                 connections.values().stream()
-                        .filter(connection -> connection.host() == host && connection.isAtRest(now, SHORT_IDLE_NANOS))
-                        .sorted(Comparator.comparingLong(connection -> connection.usedNanos() - now))
+                        .filter(connection -> connection.host() == host
+                                && connection.idleWatch().isAtRest(now, SHORT_IDLE_NANOS))
+                        .sorted(Comparator.comparingLong(
+                                connection -> connection.idleWatch().usedNanos() - now))
                         .limit(share)
                         .forEach(Connection::closeIdle);
             });
@@ -163,7 +165,7 @@ public final class NetServer implements AutoCloseable {
         long idle = limits.maxIdleMs() < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(limits.maxIdleMs());
         for (Connection connection : connections.values()) {
             if (connection.host() == host) {
-                connection.closeIfIdle(now, idle, PATIENCE_NANOS);
+                connection.idleWatch().closeIfIdle(now, idle, PATIENCE_NANOS);
             }
         }
     }
@@ -172,7 +174,8 @@ public final class NetServer implements AutoCloseable {
         long now = System.nanoTime();
         connections.values().stream()
                 .filter(connection -> !connection.listenerName().equals(limits.protectedListener()))
-                .max(Comparator.comparingLong(connection -> now - connection.usedNanos()))
+                .max(Comparator.comparingLong(
+                        connection -> now - connection.idleWatch().usedNanos()))
                 .ifPresent(connection -> connection
                         .host()
                         .eventLoop()

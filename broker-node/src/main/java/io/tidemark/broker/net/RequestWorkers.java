@@ -80,6 +80,11 @@ final class RequestWorkers implements AutoCloseable {
         return batches;
     }
 
+    /** The threads that allocate the buffers of very large requests. */
+    Executor allocations() {
+        return others;
+    }
+
     @Override
     public void close() {
         List.of(routine, others, large, batches).forEach(ThreadPoolExecutor::shutdown);

@@ -13,6 +13,12 @@ import java.util.List;
  * responses is not read either. Used on the event loop only.
  */
 final class Responses implements LoopHost.Flushable {
+    /**
+     * Each part costs a system call, and Netty looks at no other socket while this one takes them. So a response with
+     * more parts is written in portions (X22).
+     */
+    private static final int PARTS_AT_A_TIME = 512;
+
     private final Connection connection;
     private final ChannelHandlerContext context;
     private final NetSettings settings;
@@ -23,6 +29,9 @@ final class Responses implements LoopHost.Flushable {
     private Runnable whenAnswered;
     /** The call whose response ends the connection; null if there is none. */
     private ConnectionCall closing;
+
+    /** True while a portion of the first call's response is being sent. */
+    private boolean inPortions;
 
     private int outstandingCalls;
     private long outstandingBytes;
@@ -60,13 +69,27 @@ final class Responses implements LoopHost.Flushable {
     }
 
     private void writeReady() {
-        while (!calls.isEmpty() && calls.peekFirst().ready()) {
-            write(calls.pollFirst());
+        while (!inPortions && !calls.isEmpty() && calls.peekFirst().ready()) {
+            List<Object> portion = calls.peekFirst().takePortion(PARTS_AT_A_TIME);
+            if (portion == null) {
+                write(calls.pollFirst());
+            } else {
+                inPortions = true;
+                write(portion).addListener(sent -> connection.host().afterReads(this::portionSent));
+            }
         }
         if (whenAnswered != null && calls.isEmpty()) {
             Runnable waiting = whenAnswered;
             whenAnswered = null;
             waiting.run();
+        }
+    }
+
+    private void portionSent() {
+        inPortions = false;
+        if (connection.open()) {
+            connection.idleWatch().used();
+            writeReady();
         }
     }
 
@@ -103,7 +126,7 @@ final class Responses implements LoopHost.Flushable {
 
         @Override
         public void operationComplete(ChannelFuture future) {
-            connection.used();
+            connection.idleWatch().used();
             letGo(bytes);
         }
     }
@@ -152,9 +175,9 @@ final class Responses implements LoopHost.Flushable {
         return outstandingCalls >= settings.maxOutstandingCalls() || outstandingBytes >= settings.maxOutstandingBytes();
     }
 
-    /** True if all responses have been passed to the channel. */
-    boolean allWritten() {
-        return calls.isEmpty();
+    /** True if no response is due, or if the next one waits for the client to read. */
+    boolean nothingToWrite() {
+        return calls.isEmpty() || inPortions;
     }
 
     /** True if all responses have reached the socket. */

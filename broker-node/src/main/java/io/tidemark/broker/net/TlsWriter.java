@@ -10,6 +10,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Copies responses into buffers for TLS, which cannot send a file region (U1.8). The next buffer is filled only when
@@ -17,6 +18,8 @@ import java.util.ArrayDeque;
  */
 final class TlsWriter extends ChannelOutboundHandlerAdapter {
     private static final int BUFFER_BYTES = 256 << 10;
+    /** Other sockets get their turn after this many full buffers, even if the client keeps up (X22). */
+    private static final int BUFFERS_AT_A_TIME = 16;
 
     /** @param content a ByteBuf or a SliceRegion */
     private record Part(Object content, int bytes, ChannelPromise promise) {}
@@ -47,7 +50,11 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
         }
         filling = true;
         try {
-            while (!busy && !parts.isEmpty()) {
+            for (int buffers = 0; !busy && !parts.isEmpty(); buffers++) {
+                if (buffers == BUFFERS_AT_A_TIME) {
+                    ctx.executor().schedule(() -> flush(ctx), 0, TimeUnit.NANOSECONDS);
+                    return;
+                }
                 ByteBuf buffer = fill(ctx);
                 busy = true;
                 ctx.writeAndFlush(buffer).addListener((ChannelFuture result) -> sent(ctx, result));

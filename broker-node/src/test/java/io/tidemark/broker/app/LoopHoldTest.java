@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.net.RawClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -26,6 +26,9 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,11 +36,13 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -45,17 +50,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * X22: costly requests are answered, and the event loop serves another connection meanwhile. The measure is the
- * processor time of the loop between two answers to that connection, which a busy machine does not change.
+ * X22: costly requests are answered, and the event loop can serve other connections meanwhile. The measure is the
+ * processor time of the loop ({@link LoopProbe}), which a busy machine hardly changes.
  */
 @Tag("cluster")
 class LoopHoldTest {
     private static final long LONGEST_HOLD_MS = 50;
     private static final String TOPIC = "t";
+    private static final int WIDE = 4_000;
 
     private static BrokerCluster cluster;
     private static int port;
-    private static long loopThread;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
@@ -63,10 +68,16 @@ class LoopHoldTest {
         GroupClients.createTopic(cluster, TOPIC, 1, 1);
         GroupClients.produce(cluster, TOPIC, 1, 0, 1);
         port = Integer.parseInt(cluster.bootstrap().replaceAll(".*:", ""));
-        CompletableFuture<Long> thread = new CompletableFuture<>();
-        cluster.onLoop(
-                1, TOPIC, 0, host -> thread.complete(Thread.currentThread().getId()));
-        loopThread = thread.get();
+        try (Admin admin = GroupClients.admin(cluster)) {
+            admin.createTopics(List.of(new NewTopic(WideRequests.TOPIC, WIDE, (short) 1)))
+                    .all()
+                    .get();
+        }
+        Awaitility.await("all logs are open")
+                .atMost(BrokerCluster.PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> assertThat(send(latestOffsets(), 1).errorCounts()).containsOnlyKeys(Errors.NONE));
     }
 
     @AfterAll
@@ -75,7 +86,7 @@ class LoopHoldTest {
     }
 
     @Test
-    void metadataOfManyTopics() throws IOException {
+    void metadataOfManyTopics() {
         MetadataRequestData request = new MetadataRequestData()
                 .setAllowAutoTopicCreation(false)
                 .setTopics(rows(50_000, i -> new MetadataRequestData.MetadataRequestTopic().setName("t" + i)));
@@ -83,7 +94,7 @@ class LoopHoldTest {
     }
 
     @Test
-    void smallRequestThatRepeatsATopic() throws IOException {
+    void smallRequestThatRepeatsATopic() {
         OffsetForLeaderTopicCollection topics = new OffsetForLeaderTopicCollection(2_000);
         rows(900, i -> new OffsetForLeaderTopic()).forEach(topics::add);
         AbstractResponse response = answer(new OffsetForLeaderEpochRequestData().setTopics(topics), 4);
@@ -92,7 +103,7 @@ class LoopHoldTest {
     }
 
     @Test
-    void listOffsetsThatRepeatsAPartition() throws IOException {
+    void listOffsetsThatRepeatsAPartition() {
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 .setReplicaId(-1)
                 .setTopics(List.of(new ListOffsetsRequestData.ListOffsetsTopic()
@@ -102,7 +113,7 @@ class LoopHoldTest {
     }
 
     @Test
-    void producersOfAPartitionAreDescribedOnce() throws IOException {
+    void producersOfAPartitionAreDescribedOnce() {
         DescribeProducersRequestData request = new DescribeProducersRequestData();
         request.topics()
                 .add(new DescribeProducersRequestData.TopicRequest()
@@ -112,7 +123,7 @@ class LoopHoldTest {
     }
 
     @Test
-    void fetchOfFarMorePartitionsThanExist() throws IOException {
+    void fetchOfFarMorePartitionsThanExist() {
         FetchRequestData request = new FetchRequestData()
                 .setTopics(List.of(new FetchRequestData.FetchTopic()
                         .setTopic(TOPIC)
@@ -121,19 +132,18 @@ class LoopHoldTest {
     }
 
     @Test
-    void fetchOfTopicsThatCollide() throws IOException {
+    void fetchOfTopicsThatCollide() {
         FetchRequestData request = new FetchRequestData()
                 .setTopics(rows(
                         4_000,
                         i -> new FetchRequestData.FetchTopic()
                                 .setTopic(colliding(i))
                                 .setPartitions(List.of(new FetchRequestData.FetchPartition()))));
-        send(request, 11); // loads and compiles the code that the loop runs
         assertThat(answer(request, 11).errorCounts()).containsEntry(Errors.UNKNOWN_TOPIC_OR_PARTITION, 4_000);
     }
 
     @Test
-    void produceToTopicsThatCollide() throws IOException {
+    void produceToTopicsThatCollide() {
         ProduceRequestData request = new ProduceRequestData()
                 .setAcks((short) 1)
                 .setTopicData(new ProduceRequestData.TopicProduceDataCollection(2_000));
@@ -143,7 +153,7 @@ class LoopHoldTest {
     }
 
     @Test
-    void batchesThatAreCostlyToValidateAreAppendedInOrder() throws IOException {
+    void batchesThatAreCostlyToValidateAreAppendedInOrder() {
         send(produce(List.of(gzip(1), gzip(1))), 9);
         List<Long> offsets = ((ProduceResponse) answer(produce(List.of(gzip(400_000), gzip(1), gzip(400_000))), 9))
                 .data().responses().iterator().next().partitionResponses().stream()
@@ -151,6 +161,60 @@ class LoopHoldTest {
                         .toList();
         long first = offsets.get(0);
         assertThat(offsets).containsExactly(first, first + 400_000, first + 400_001);
+    }
+
+    @Test
+    void produceAndFetchOfThousandsOfPartitions() {
+        MemoryRecords batch = plain(1);
+        assertThat(answer(WideRequests.produce(-1, WIDE, i -> batch), 9).errorCounts())
+                .isEqualTo(Map.of(Errors.NONE, WIDE));
+        FetchResponse response = (FetchResponse) answer(WideRequests.fetch(WIDE, 0), 11);
+        assertThat(response.data().responses().get(0).partitions())
+                .hasSize(WIDE)
+                .filteredOn(row -> row.records().sizeInBytes() > 0)
+                .hasSizeGreaterThanOrEqualTo(WIDE - 100); // Another test writes larger batches to the first 100.
+    }
+
+    @Test
+    void listOffsetsOfThousandsOfPartitions() {
+        assertThat(answer(latestOffsets(), 1).errorCounts()).isEqualTo(Map.of(Errors.NONE, WIDE));
+    }
+
+    @Test
+    void largestProduce() {
+        MemoryRecords batch = plain(9_000);
+        assertThat(100 * batch.sizeInBytes()).isBetween(90 << 20, 100 << 20);
+        assertThat(answer(WideRequests.produce(-1, 100, i -> batch), 9).errorCounts())
+                .isEqualTo(Map.of(Errors.NONE, 100));
+    }
+
+    @Test
+    void markersForThousandsOfPartitions() {
+        WritableTxnMarker marker = new WritableTxnMarker()
+                .setTopics(List.of(new WritableTxnMarkerTopic()
+                        .setName(WideRequests.TOPIC)
+                        .setPartitionIndexes(rows(WIDE, i -> i))));
+        assertThat(answer(new WriteTxnMarkersRequestData().setMarkers(List.of(marker)), 1)
+                        .errorCounts())
+                .isEqualTo(Map.of(Errors.NONE, WIDE));
+    }
+
+    private static ListOffsetsRequestData latestOffsets() {
+        return new ListOffsetsRequestData()
+                .setReplicaId(-1)
+                .setTopics(List.of(new ListOffsetsRequestData.ListOffsetsTopic()
+                        .setName(WideRequests.TOPIC)
+                        .setPartitions(rows(
+                                WIDE,
+                                i -> new ListOffsetsPartition()
+                                        .setPartitionIndex(i)
+                                        .setTimestamp(-1)))));
+    }
+
+    private static MemoryRecords plain(int records) {
+        return MemoryRecords.withRecords(
+                Compression.NONE,
+                rows(records, i -> new SimpleRecord(new byte[100])).toArray(SimpleRecord[]::new));
     }
 
     private static ProduceRequestData produce(List<MemoryRecords> batches) {
@@ -194,25 +258,10 @@ class LoopHoldTest {
         }
     }
 
-    private static AbstractResponse answer(ApiMessage data, int version) throws IOException {
-        try (RawClient other = new RawClient(port)) {
-            other.call(new ApiVersionsRequest.Builder().build());
-            long before = loopMs();
-            long longest = 0;
-            CompletableFuture<AbstractResponse> response = CompletableFuture.supplyAsync(() -> send(data, version));
-            for (boolean last = false; !last; ) {
-                last = response.isDone();
-                other.call(new ApiVersionsRequest.Builder().build());
-                long now = loopMs();
-                longest = Math.max(longest, now - before);
-                before = now;
-            }
-            assertThat(longest).as("longest hold of the loop, ms").isLessThanOrEqualTo(LONGEST_HOLD_MS);
-            return response.join();
-        }
-    }
-
-    private static long loopMs() {
-        return ManagementFactory.getThreadMXBean().getThreadCpuTime(loopThread) / 1_000_000;
+    private static AbstractResponse answer(ApiMessage data, int version) {
+        LoopProbe probe = LoopProbe.start(cluster, TOPIC);
+        AbstractResponse response = send(data, version);
+        assertThat(probe.end()).as("longest hold of the loop, ms").isLessThanOrEqualTo(LONGEST_HOLD_MS);
+        return response;
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.partition.loop.HostedLoop;
@@ -12,8 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One connection on a real socket: order, limits, zero copy, and the release of frames and file regions. */
 @Tag("cluster")
@@ -122,6 +127,65 @@ class ConnectionTest {
                 calls.get(0).respondEmpty();
             });
             await().until(() -> calls.size() == 2);
+        }
+    }
+
+    @Test
+    void x22_requestsWaitForOneThatIsHandledInSlicesEvenIfTheirClientHasClosed() throws Exception {
+        CompletableFuture<Runnable> lastSlice = new CompletableFuture<>();
+        try (RawClient client = serve(NetSettings.defaults(1), call -> {
+            if (calls.isEmpty()) {
+                lastSlice.complete(call.continueLater());
+            }
+            calls.add(call);
+        })) {
+            sendTogether(client, produce((short) 0, records(1)), produce((short) 0, records(1)));
+            await().until(() -> !calls.isEmpty());
+        }
+        awaitTheLoop();
+        assertThat(calls).hasSize(1);
+        calls.get(0).retainFrame();
+        calls.get(0).releaseFrame();
+
+        server.loops().get(0).execute(lastSlice.get());
+
+        await().until(() -> calls.size() == 2 && !calls.get(0).connectionOpen());
+        assertThatThrownBy(calls.get(0)::retainFrame).isInstanceOf(IllegalStateException.class);
+    }
+
+    /** The sizes make the last buffer grow long before the client closes its connection, and shortly before. */
+    @ParameterizedTest
+    @ValueSource(ints = {(8 << 20) + 1, 17 << 20, 40 << 20})
+    void x22_requestWhoseBufferAWorkerAllocatesArrivesWholeAfterItsClientHasClosed(int bytes) throws Exception {
+        MemoryRecords sent = records(bytes);
+        List<Boolean> whole = new CopyOnWriteArrayList<>();
+        try (RawClient client = serve(NetSettings.defaults(1), call -> {
+            ProduceRequestData data = ((ProduceRequest) call.body()).data();
+            whole.add(sent.equals(
+                    data.topicData().iterator().next().partitionData().get(0).records()));
+            call.respondEmpty();
+        })) {
+            sendTogether(client, produce((short) 0, sent), produce((short) 0, sent));
+        }
+        await().until(() -> whole.size() == 2);
+        assertThat(whole).containsOnly(true);
+    }
+
+    @Test
+    void x22_responsesOfVeryManyPartsArriveWholeAndInOrder() throws Exception {
+        MemoryRecords[] rows =
+                IntStream.range(0, 1_000).mapToObj(ConnectionTest::records).toArray(MemoryRecords[]::new);
+        try (RawClient client = serve(
+                NetSettings.defaults(1),
+                call -> call.respond(call.body() instanceof FetchRequest ? fetched(rows) : pong(7)))) {
+            sendTogether(client, fetch(), fetch(), ping());
+            for (int i = 0; i < 2; i++) {
+                FetchResponse response = (FetchResponse) client.receive(fetch(), i);
+                assertThat(response.data().responses().get(0).partitions())
+                        .extracting(FetchResponseData.PartitionData::records)
+                        .containsExactly(rows);
+            }
+            assertThat(client.receive(ping(), 2).throttleTimeMs()).isEqualTo(7);
         }
     }
 

@@ -66,6 +66,10 @@ final class FetchAnswer {
         return FetchResponse.of(response);
     }
 
+    int rows() {
+        return rows.size();
+    }
+
     /** Returns the bytes of records in all rows. */
     int bytes() {
         return bytes;

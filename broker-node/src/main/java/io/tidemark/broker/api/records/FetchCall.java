@@ -8,6 +8,7 @@ import io.tidemark.broker.net.Allowance;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.loop.Slices;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.FileSlice;
@@ -28,6 +29,9 @@ final class FetchCall {
      * of all its partitions in one response (B8).
      */
     private static final long MARK_LINGER_MS = 20;
+
+    /** A response with more rows is encoded in a turn of its own (X22). */
+    private static final int WIDE_ROWS = 1_000;
 
     /** From this version on a consumer sends its rack and may read from followers (R4.3). */
     static final short FROM_FOLLOWERS_VERSION = 11;
@@ -127,7 +131,11 @@ final class FetchCall {
         for (int i = 0; i < revoked.size(); i++) {
             session.keepDirty(revoked.get(i));
         }
-        look();
+        if (LoopBoundHandler.isWideFetch(call)) {
+            home.slices().next(this::look);
+        } else {
+            look();
+        }
     }
 
     /** Called when a partition has changed. {@code data} is false if only its high watermark has moved. */
@@ -171,12 +179,19 @@ final class FetchCall {
         advance();
     }
 
-    /** Looks at one partition after the other. Uses no recursion for outcomes that are known at once. */
+    /**
+     * Looks at one partition after the other, and at a slice of them in each turn (X22). Uses no recursion for outcomes
+     * that are known at once.
+     */
     private void advance() {
         stepping = true;
-        while (!done && next < looking.size()) {
+        for (int rows = 0; !done && next < looking.size(); rows++) {
             resultPending = true;
-            look(looking.get(next++));
+            if (rows < Slices.ROWS) {
+                look(looking.get(next++));
+            } else {
+                home.slices().next(this::result);
+            }
             if (resultPending) {
                 stepping = false;
                 return;
@@ -350,12 +365,17 @@ final class FetchCall {
         }
         home.tally().add(Counted.REASSIGNMENT_BYTES_OUT, answer.bytesForAdded());
         home.tally().add(session.isFollower() ? Counted.REPLICATION_BYTES_OUT : Counted.BYTES_OUT, answer.bytes());
+        boolean wide = answer.rows() > WIDE_ROWS;
         FetchResponse response = answer.take(session);
         if (misdirected) {
             LeaderHints.add(response.data(), request.version(), reader.image(), call.listenerName());
         }
         finish();
-        call.respond(response);
+        if (wide) {
+            home.slices().next(() -> call.respond(response));
+        } else {
+            call.respond(response);
+        }
     }
 
     /** True if the connection is still open. */

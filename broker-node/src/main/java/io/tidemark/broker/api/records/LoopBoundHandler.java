@@ -22,10 +22,17 @@ record LoopBoundHandler(Supplier<ClusterImage> image, Partitions partitions, Api
     /** A client may still name partitions that were deleted, or already know some that this broker does not. */
     private static final int SPARE_ROWS = 5_000;
 
+    /** About a thousand partitions. */
+    private static final int WIDE_FETCH_BYTES = 32 << 10;
+
     @Override
     public void handle(Call call) {
         if (!call.onWorker()) {
-            handler.handle(call);
+            if (isWideFetch(call)) {
+                handleInNextTurn(call);
+            } else {
+                handler.handle(call);
+            }
         } else if (tooMany(rows(call.body()), image.get())) {
             refuse(call);
         } else {
@@ -35,6 +42,27 @@ record LoopBoundHandler(Supplier<ClusterImage> image, Partitions partitions, Api
                 return true;
             });
         }
+    }
+
+    /** True for a fetch that takes a turn to be parsed, and another to enter its session, before it reads. */
+    static boolean isWideFetch(Call call) {
+        return call.bytes() > WIDE_FETCH_BYTES && call.body() instanceof FetchRequest;
+    }
+
+    private void handleInNextTurn(Call call) {
+        Runnable whenHandled = call.continueLater();
+        partitions.loop(call.loopIndex()).slices().next(() -> {
+            try {
+                if (call.connectionOpen()) {
+                    handler.handle(call);
+                }
+            } catch (RuntimeException e) {
+                call.closeConnection("a Fetch request could not be handled: " + e);
+                throw e;
+            } finally {
+                whenHandled.run();
+            }
+        });
     }
 
     static boolean tooMany(long rows, ClusterImage cluster) {

@@ -1,21 +1,20 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.api.Gather;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.TransactionalWrite;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.loop.Slices;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.TopicState;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -27,23 +26,18 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ProduceRequest;
-import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.storage.internals.log.RecordValidationException;
 
 /**
  * Handles Produce: passes the batch of each partition to the loop of that partition, and responds when the outcome of
- * all batches is known (R5.1-R5.11).
+ * all batches is known (R5.1-R5.11). A request with many or large batches is passed on in slices (X22).
  */
 public final class ProduceHandler implements ApiHandler {
-    /** From this version on clients know TRANSACTION_ABORTABLE (T3.5). */
-    private static final short ABORTABLE_VERSION = 11;
-
     /** From this version on clients leave it to the leader to add the partition to their transaction (T3.3). */
     private static final short NEW_CLIENT_VERSION = 12;
 
-    /** A batch may have a million invalid records, and the response is encoded on the event loop. */
-    private static final int MOST_RECORD_ERRORS = 1_000;
+    /** A slice ends with the batch that takes it to this size. Twice the largest request of Kafka's default producer. */
+    private static final int SLICE_BYTES = 2 << 20;
 
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
@@ -60,23 +54,84 @@ public final class ProduceHandler implements ApiHandler {
         long deadlineMs =
                 home.refreshTime().plus(Math.max(0, request.timeout())).ms();
         home.tally().add(Counted.PRODUCE_REQUESTS, 1);
-        Pending pending = new Pending(call, home, image);
-        TopicLookup names = new TopicLookup(image.get());
-        Errors refusal = refusal(request, call.rights());
-        for (ProduceRequestData.TopicProduceData topicData : request.data().topicData()) {
-            TopicState topic = names.topic(topicData.name(), topicData.topicId());
-            Errors topicRefusal = refusal != Errors.NONE ? refusal : refusal(topicData, topic, call.rights(), request);
-            ProduceResponseData.TopicProduceResponse rows = pending.topic(topicData);
-            for (ProduceRequestData.PartitionProduceData data : topicData.partitionData()) {
-                ProduceResponseData.PartitionProduceResponse row = Pending.row(rows, data.index());
+        Rows rows = new Rows(new ProduceAnswer(call, home, image), deadlineMs);
+        if (rows.passSlice()) {
+            rows.goOnLater(call.continueLater());
+        }
+    }
+
+    /** The rows of one request that have not been passed to their partitions yet. */
+    private final class Rows {
+        private final ProduceAnswer answer;
+        private final long deadlineMs;
+        private final TopicLookup names = new TopicLookup(image.get());
+        private final Errors requestRefusal;
+        private final Iterator<ProduceRequestData.TopicProduceData> topics;
+
+        // The topic that is being passed on.
+        private Iterator<ProduceRequestData.PartitionProduceData> left = Collections.emptyIterator();
+        private TopicState topic;
+        private Errors topicRefusal;
+        private ProduceResponseData.TopicProduceResponse topicRows;
+
+        private Rows(ProduceAnswer answer, long deadlineMs) {
+            this.answer = answer;
+            this.deadlineMs = deadlineMs;
+            this.requestRefusal = refusal(answer.request(), answer.call().rights());
+            this.topics = answer.request().data().topicData().iterator();
+        }
+
+        /** Returns true if rows are left. */
+        private boolean passSlice() {
+            long bytes = 0;
+            for (int rows = 0; hasRow(); rows++) {
+                if (rows == Slices.ROWS || bytes >= SLICE_BYTES) {
+                    return true;
+                }
+                ProduceRequestData.PartitionProduceData data = left.next();
+                bytes += data.records() == null ? 0 : data.records().sizeInBytes();
+                ProduceResponseData.PartitionProduceResponse row = ProduceAnswer.row(topicRows, data.index());
                 if (topicRefusal != Errors.NONE) {
-                    pending.refuse(row, topicRefusal, null);
+                    answer.refuse(row, topicRefusal, null);
                 } else {
-                    produce(topic, data, row, pending, request.acks(), deadlineMs);
+                    produce(topic, data, row, answer, answer.request().acks(), deadlineMs);
                 }
             }
+            answer.gather().oneDone();
+            return false;
         }
-        pending.gather.oneDone();
+
+        private boolean hasRow() {
+            while (!left.hasNext() && topics.hasNext()) {
+                ProduceRequestData.TopicProduceData asked = topics.next();
+                topic = names.topic(asked.name(), asked.topicId());
+                topicRefusal = requestRefusal != Errors.NONE
+                        ? requestRefusal
+                        : refusal(asked, topic, answer.call().rights(), answer.request());
+                topicRows = answer.topic(asked);
+                left = asked.partitionData().iterator();
+            }
+            return left.hasNext();
+        }
+
+        /** Goes on although the client may have disconnected: a producer with acks=0 does not wait. */
+        private void goOnLater(Runnable whenPassedOn) {
+            answer.gather().home().slices().nextOfAll(partitions.loops(), () -> {
+                boolean more = false;
+                try {
+                    more = passSlice();
+                } catch (RuntimeException e) {
+                    answer.call().closeConnection("a Produce request could not be handled: " + e);
+                    throw e;
+                } finally {
+                    if (more) {
+                        goOnLater(whenPassedOn);
+                    } else {
+                        whenPassedOn.run();
+                    }
+                }
+            });
+        }
     }
 
     /** Returns the error for all partitions of the request, or NONE (X12). */
@@ -109,35 +164,35 @@ public final class ProduceHandler implements ApiHandler {
             TopicState topic,
             ProduceRequestData.PartitionProduceData data,
             ProduceResponseData.PartitionProduceResponse row,
-            Pending pending,
+            ProduceAnswer answer,
             short acks,
             long deadlineMs) {
         PartitionId id = TopicLookup.partition(topic, data.index());
         TopicPartition name = new TopicPartition(topic.name(), data.index());
         ProducedBatch batch;
         try {
-            batch = ProducedBatch.of(name, (MemoryRecords) data.records(), pending.call, pending.new RowOutcome(row));
+            batch = ProducedBatch.of(name, (MemoryRecords) data.records(), answer.call(), answer.outcomeOf(row));
         } catch (ApiException e) {
-            pending.refuse(row, Errors.forException(e), e.getMessage());
+            answer.refuse(row, Errors.forException(e), e.getMessage());
             return;
         }
         BatchHeader header = batch.header();
         if (header.isTransactional() && header.hasProducerId() && !header.isControl()) {
-            produceInTransaction(topic, id, batch, row, pending, deadlineMs);
+            produceInTransaction(topic, id, batch, row, answer, deadlineMs);
             return;
         }
-        pending.gather.oneMore();
+        answer.gather().oneMore();
         new PartitionRows.Visit(partitions.loopOf(id), id) {
             @Override
             void hosted(PartitionHost host) {
-                long began = pending.call.allowance().workBegins();
+                long began = answer.call().allowance().workBegins();
                 host.writes().produce(batch, acks, deadlineMs);
-                pending.call.allowance().workEnds(began);
+                answer.call().allowance().workEnds(began);
             }
 
             @Override
             void notHosted() {
-                pending.gather.done(() -> pending.refuse(row, TopicLookup.notHosted(topic, data.index()), null));
+                answer.gather().done(() -> answer.refuse(row, TopicLookup.notHosted(topic, data.index()), null));
                 batch.release();
             }
         }.start();
@@ -148,11 +203,11 @@ public final class ProduceHandler implements ApiHandler {
             PartitionId id,
             ProducedBatch batch,
             ProduceResponseData.PartitionProduceResponse row,
-            Pending pending,
+            ProduceAnswer answer,
             long deadlineMs) {
-        ProduceRequest request = pending.request();
+        ProduceRequest request = answer.request();
         if (request.transactionalId() == null || request.transactionalId().isEmpty()) {
-            pending.refuse(
+            answer.refuse(
                     row,
                     Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
                     "a transactional batch needs a transactional id");
@@ -162,156 +217,13 @@ public final class ProduceHandler implements ApiHandler {
         TransactionalWrite write =
                 new TransactionalWrite(request.transactionalId(), request.version() >= NEW_CLIENT_VERSION, deadlineMs);
         Consumer<Errors> refuse = error -> {
-            pending.refuse(row, error, null);
+            answer.refuse(row, error, null);
             batch.release();
         };
-        new PartitionRows(partitions, pending.gather).ask(topic, id.partition(), refuse, host -> {
-            long began = pending.call.allowance().workBegins();
+        new PartitionRows(partitions, answer.gather()).ask(topic, id.partition(), refuse, host -> {
+            long began = answer.call().allowance().workBegins();
             host.transactions().produce(batch, request.acks(), write);
-            pending.call.allowance().workEnds(began);
+            answer.call().allowance().workEnds(began);
         });
-    }
-
-    /** Kafka keeps these rows in a hash table, which would need quadratic time for names that collide (X22). */
-    private static final class TopicRow extends ProduceResponseData.TopicProduceResponse {
-        private final int number;
-
-        private TopicRow(int number) {
-            this.number = number;
-        }
-
-        @Override
-        public int hashCode() {
-            return number * 0x9E3779B1; // neighbours in the table would be slow too
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return this == other;
-        }
-    }
-
-    /** One request, until the outcome of all its batches is known. Used on the connection's loop only. */
-    private static final class Pending {
-        private final Call call;
-        private final ProduceResponseData response = new ProduceResponseData();
-        private final Gather gather;
-        private final Supplier<ClusterImage> image;
-        private boolean misdirected;
-        /** Other loops add to it too. It is an estimate, so a lost update does no harm. */
-        private long validationNanos;
-
-        private Pending(Call call, PartitionLoop home, Supplier<ClusterImage> image) {
-            this.call = call;
-            this.image = image;
-            this.gather = new Gather(home, this::answer);
-        }
-
-        private ProduceRequest request() {
-            return (ProduceRequest) call.body();
-        }
-
-        private ProduceResponseData.TopicProduceResponse topic(ProduceRequestData.TopicProduceData topicData) {
-            ProduceResponseData.TopicProduceResponse topic = new TopicRow(
-                            response.responses().size())
-                    .setName(topicData.name())
-                    .setTopicId(topicData.topicId());
-            response.responses().add(topic);
-            return topic;
-        }
-
-        private static ProduceResponseData.PartitionProduceResponse row(
-                ProduceResponseData.TopicProduceResponse topic, int partition) {
-            ProduceResponseData.PartitionProduceResponse row = new ProduceResponseData.PartitionProduceResponse()
-                    .setIndex(partition)
-                    .setBaseOffset(-1)
-                    .setLogStartOffset(-1)
-                    .setLogAppendTimeMs(-1);
-            topic.partitionResponses().add(row);
-            return row;
-        }
-
-        private void refuse(ProduceResponseData.PartitionProduceResponse row, Errors error, String message) {
-            gather.home().tally().add(Counted.FAILED_PRODUCES, 1);
-            boolean known = error != Errors.TRANSACTION_ABORTABLE || request().version() >= ABORTABLE_VERSION;
-            row.setErrorCode((known ? error : Errors.INVALID_TXN_STATE).code()).setErrorMessage(message);
-            misdirected |= error == Errors.NOT_LEADER_OR_FOLLOWER;
-        }
-
-        /** Enters the outcome of a batch in its row. */
-        private final class RowOutcome implements ProducedBatch.Outcome {
-            private final ProduceResponseData.PartitionProduceResponse row;
-
-            private RowOutcome(ProduceResponseData.PartitionProduceResponse row) {
-                this.row = row;
-            }
-
-            @Override
-            public long validatedFor(long nanos) {
-                validationNanos += nanos;
-                return validationNanos;
-            }
-
-            @Override
-            public void known(
-                    ErrorCode error,
-                    long base,
-                    long logStart,
-                    long logAppendTimeMs,
-                    String message,
-                    RuntimeException cause) {
-                gather.home().execute(new Runnable() {
-                    @Override
-                    public void run() {
-                        if (cause != null) {
-                            explain(row, cause);
-                        } else if (error != ErrorCode.NONE) {
-                            refuse(row, Errors.forCode(error.clientCode()), message);
-                        } else {
-                            row.setBaseOffset(base).setLogStartOffset(logStart).setLogAppendTimeMs(logAppendTimeMs);
-                        }
-                        gather.oneDone();
-                    }
-                });
-            }
-        }
-
-        private void explain(ProduceResponseData.PartitionProduceResponse row, RuntimeException cause) {
-            if (cause instanceof RecordValidationException invalid) {
-                List<ProduceResponseData.BatchIndexAndErrorMessage> errors = new ArrayList<>();
-                invalid.recordErrors().stream()
-                        .limit(MOST_RECORD_ERRORS)
-                        .forEach(error -> errors.add(new ProduceResponseData.BatchIndexAndErrorMessage()
-                                .setBatchIndex(error.batchIndex)
-                                .setBatchIndexErrorMessage(error.message)));
-                refuse(
-                        row,
-                        Errors.forException(invalid.invalidException()),
-                        invalid.invalidException().getMessage());
-                row.setRecordErrors(errors);
-            } else {
-                refuse(row, Errors.forException(cause), cause.getMessage());
-            }
-        }
-
-        private void answer() {
-            if (request().acks() != 0) {
-                if (misdirected) {
-                    LeaderHints.add(response, request().version(), image.get(), call.listenerName());
-                }
-                call.respond(new ProduceResponse(response));
-                return;
-            }
-            for (ProduceResponseData.TopicProduceResponse topic : response.responses()) {
-                for (ProduceResponseData.PartitionProduceResponse row : topic.partitionResponses()) {
-                    if (row.errorCode() != Errors.NONE.code()) {
-                        // R5.2: the only way to report an error to a producer that does not wait for responses.
-                        call.closeConnection("produce with acks=0 failed: " + Errors.forCode(row.errorCode()));
-                        return;
-                    }
-                }
-            }
-            call.respondEmpty();
-        }
     }
 }

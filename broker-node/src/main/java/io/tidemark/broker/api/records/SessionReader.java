@@ -80,7 +80,7 @@ final class SessionReader implements Watcher {
     void update(List<FetchSession.Row> rows, List<FetchSession.Name> forgotten) {
         List<FetchSession.Partition> dropped = new ArrayList<>();
         session.update(rows, forgotten, dropped);
-        dropped.forEach(this::unwatch);
+        dropped.forEach(partition -> unwatch(partition, false));
     }
 
     /**
@@ -131,13 +131,14 @@ final class SessionReader implements Watcher {
         return token;
     }
 
-    private void unwatch(FetchSession.Partition partition) {
+    /** @param forGood true if the session ends, so that the partition cannot be watched again and there is no hurry */
+    private void unwatch(FetchSession.Partition partition, boolean forGood) {
         PartitionId id = partition.id();
         if (id == null) {
             return;
         }
         PartitionLoop loop = partitions.loopOf(id);
-        loop.execute(() -> {
+        Runnable leave = () -> {
             PartitionHost host = loop.host(id);
             if (host != null) {
                 host.receive(new ReplicaEvent.Unwatch(token));
@@ -145,7 +146,12 @@ final class SessionReader implements Watcher {
                     host.receive(new ReplicaEvent.SessionLeft(session.clock()));
                 }
             }
-        });
+        };
+        if (forGood) {
+            loop.slices().execute(leave);
+        } else {
+            loop.execute(leave);
+        }
     }
 
     void start(FetchCall call, long nowMs) {
@@ -191,7 +197,7 @@ final class SessionReader implements Watcher {
 
     void close() {
         home.unwatch(token);
-        session.partitions().forEach(this::unwatch);
+        session.partitions().forEach(partition -> unwatch(partition, true));
         if (current != null) {
             current.giveUp();
         }

@@ -18,7 +18,7 @@ public final class LocalMarkers {
     public static void write(
             Partitions partitions, PartitionId id, Marker marker, int leaderEpoch, Consumer<ErrorCode> then) {
         PartitionLoop loop = partitions.loopOf(id);
-        loop.execute(() -> {
+        loop.slices().execute(() -> {
             PartitionHost host = loop.host(id);
             if (host == null) {
                 then.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);

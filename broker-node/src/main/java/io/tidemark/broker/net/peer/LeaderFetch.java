@@ -2,13 +2,12 @@ package io.tidemark.broker.net.peer;
 
 import io.tidemark.broker.core.replica.FetchPosition;
 import io.tidemark.broker.core.replica.ReplicaEvent;
-import io.tidemark.broker.core.replica.ReplicaEvent.FetchedBatch.Shape;
 import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Slices;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
-import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -68,6 +67,11 @@ final class LeaderFetch {
     private PeerLink connection;
     /** Number of requests without a response, at most two. */
     private int inFlight;
+
+    /** True while the rows of a response are passed to their partitions, which may take several turns (X22). */
+    private boolean delivering;
+    /** Handles the second response, if that has arrived while {@link #delivering}; else null. */
+    private Runnable nextResponse;
 
     private boolean closed;
     private long backoffMs = FIRST_BACKOFF_MS;
@@ -134,7 +138,7 @@ final class LeaderFetch {
     }
 
     void sendIfDue(long nowMs) {
-        if (closed || nowMs < notBeforeMs || inFlight > 0 && !secondIsDue()) {
+        if (closed || delivering || nowMs < notBeforeMs || inFlight > 0 && !secondIsDue()) {
             return;
         }
         if (inFlight == 0 && nowMs < syncPatienceEndsMs && anySyncing() && !anyNewPosition()) {
@@ -284,6 +288,17 @@ final class LeaderFetch {
 
         @Override
         public void answered(PeerResponse response) {
+            if (delivering) {
+                response.retainFrame();
+                nextResponse = () -> {
+                    try {
+                        answered(response);
+                    } finally {
+                        response.releaseFrame();
+                    }
+                };
+                return;
+            }
             loop.refreshTime();
             inFlight--;
             if (closed || generation != session.generation()) {
@@ -304,16 +319,39 @@ final class LeaderFetch {
                 return;
             }
             backoffMs = FIRST_BACKOFF_MS;
-            for (FetchResponseData.FetchableTopicResponse topic : body.data().responses()) {
-                TopicId topicId = new TopicId(
-                        topic.topicId().getMostSignificantBits(),
-                        topic.topicId().getLeastSignificantBits());
-                for (FetchResponseData.PartitionData row : topic.partitions()) {
-                    deliver(new PartitionId(topicId, row.partitionIndex()), row, response);
+            deliverSlice(new FetchedRows(response));
+        }
+
+        private void deliverSlice(FetchedRows rows) {
+            delivering = false;
+            if (closed || generation != session.generation()) {
+                return;
+            }
+            for (int i = 0; i < Slices.ROWS && rows.hasNext(); i++) {
+                FetchResponseData.PartitionData row = rows.next();
+                deliver(new PartitionId(rows.topicId(), row.partitionIndex()), row, rows.response());
+            }
+            if (rows.hasNext()) {
+                delivering = true;
+                rows.response().retainFrame();
+                loop.slices().next(() -> goOn(rows));
+            } else {
+                syncPatienceEndsMs = loop.now().ms() + SYNC_PATIENCE_MS;
+                session.answered(((FetchResponse) rows.response().body()).sessionId());
+            }
+        }
+
+        private void goOn(FetchedRows rows) {
+            try {
+                deliverSlice(rows);
+            } finally {
+                rows.response().releaseFrame();
+                if (!delivering && nextResponse != null) {
+                    Runnable second = nextResponse;
+                    nextResponse = null;
+                    second.run();
                 }
             }
-            syncPatienceEndsMs = loop.now().ms() + SYNC_PATIENCE_MS;
-            session.answered(body.sessionId());
         }
 
         @Override
@@ -346,7 +384,7 @@ final class LeaderFetch {
                         row.divergingEpoch().epoch(), row.divergingEpoch().endOffset());
         ByteBuffer records = row.records() instanceof MemoryRecords memory ? memory.buffer() : ByteBuffer.allocate(0);
         List<ReplicaEvent.FetchedBatch> batches = new ArrayList<>();
-        if (error == ErrorCode.NONE && !batchesOf(records, partition.compacted(), batches)) {
+        if (error == ErrorCode.NONE && !FetchedRows.batchesOf(records, partition.compacted(), batches)) {
             LOG.warn("[{}] batches fetched from broker {} are damaged, retrying", partition.name(), leader);
             error = ErrorCode.UNKNOWN_SERVER_ERROR;
             batches.clear();
@@ -373,36 +411,6 @@ final class LeaderFetch {
                         batches),
                 records,
                 response::releaseFrame);
-    }
-
-    /**
-     * Reads the batch headers and verifies every checksum again; returns false if the bytes are not sound batches. A
-     * batch that is cut off at the end is ignored.
-     */
-    static boolean batchesOf(ByteBuffer records, boolean compacted, List<ReplicaEvent.FetchedBatch> batches) {
-        int at = records.position();
-        while (records.limit() - at >= BatchHeader.SIZE) {
-            BatchHeader header = BatchHeader.read(records, at);
-            if (!header.isPlausible()) {
-                return false;
-            }
-            if (header.sizeInBytes() > records.limit() - at) {
-                // The last batch did not fit into the response.
-                return true;
-            }
-            if (!BatchHeader.checksumMatches(records, at, header.sizeInBytes())) {
-                return false;
-            }
-            batches.add(new ReplicaEvent.FetchedBatch(
-                    header.baseOffset(),
-                    header.lastOffset(),
-                    header.leaderEpoch(),
-                    at,
-                    at + header.sizeInBytes(),
-                    header.isThinned() ? Shape.THINNED : compacted ? Shape.GATHERED : Shape.ORIGINAL));
-            at += header.sizeInBytes();
-        }
-        return true;
     }
 
     /** Asks the leader for the start and end of its log (R6.35); the partition receives the outcome. */

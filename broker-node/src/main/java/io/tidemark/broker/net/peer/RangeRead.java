@@ -77,7 +77,7 @@ final class RangeRead implements PeerCallback {
         }
         ByteBuffer bytes = records.buffer().slice();
         List<FetchedBatch> batches = new ArrayList<>();
-        LeaderFetch.batchesOf(bytes, false, batches);
+        FetchedRows.batchesOf(bytes, false, batches);
         long next = offset;
         int size = 0;
         for (FetchedBatch batch : batches) {

@@ -116,6 +116,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final Executor syncs = dueSyncs::add;
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
+    private final Slices slices = new Slices(this);
     private final Tally tally = new Tally();
     /** What was counted for each topic that has, or lately had, a partition on this loop. */
     private final Map<String, Tally> topicTallies = new HashMap<>();
@@ -182,6 +183,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         } else {
             post(task);
         }
+    }
+
+    /** May be called on any thread. */
+    public Slices slices() {
+        return slices;
     }
 
     /** The time of the current turn. */
@@ -425,6 +431,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
             ports.syncs().execute(dueSyncs.remove());
         }
         fetchers.endOfTurn(now);
+        slices.turnEnded();
         if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty() || !dueSyncs.isEmpty()) {
             waker.wake();
         }

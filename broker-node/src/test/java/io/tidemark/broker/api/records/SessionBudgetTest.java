@@ -3,6 +3,7 @@ package io.tidemark.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.FakeCall;
+import io.tidemark.broker.partition.loop.Slices;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -43,7 +44,9 @@ class SessionBudgetTest extends HandDrivenBroker {
                         .setTopics(List.of(topic)),
                 (short) 12));
         fetch.handle(call);
-        settle();
+        for (int rows = 0; rows <= count + Slices.ROWS; rows += Slices.ROWS) {
+            turn();
+        }
         return response(call);
     }
 }

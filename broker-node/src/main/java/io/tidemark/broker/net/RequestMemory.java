@@ -1,0 +1,77 @@
+package io.tidemark.broker.net;
+
+import io.netty.buffer.ByteBuf;
+import java.util.function.Supplier;
+
+/**
+ * Gets the reader of a {@link Connection} the memory that it cannot have at once: waits in the queue of the {@link
+ * FrameBudget}, and has a worker allocate large buffers. Used on the event loop only.
+ */
+final class RequestMemory {
+    private final Connection connection;
+    private final FrameReader reader;
+    private final FrameBudget budget;
+    /** This connection's place in the queue for memory; null if it does not wait for any. */
+    private FrameBudget.Waiter waiter;
+
+    RequestMemory(Connection connection, FrameReader reader, FrameBudget budget) {
+        this.connection = connection;
+        this.reader = reader;
+        this.budget = budget;
+        reader.allocateLargeBuffers(this::allocateOnWorker);
+    }
+
+    /** True while the connection is in the queue. */
+    boolean awaited() {
+        return waiter != null;
+    }
+
+    /** Called when the budget has refused the reader. */
+    void await() {
+        if (waiter == null) {
+            waiter = new FrameBudget.Waiter(
+                    reader.missing(), source -> connection.host().execute(() -> retry(source)));
+            connection.readOrNot();
+            budget.await(waiter);
+        }
+    }
+
+    private void retry(FrameBudget source) {
+        waiter = null;
+        if (!connection.open() || connection.stopped()) {
+            // The connection asks for memory again when it resumes reading.
+            if (source != budget) {
+                budget.favourEnds();
+            }
+        } else {
+            reader.feedFrom(source);
+            connection.goOn();
+        }
+        if (waiter == null) {
+            budget.wakeNext();
+        }
+    }
+
+    private void allocateOnWorker(Supplier<ByteBuf> allocation) {
+        connection.holdBack();
+        connection.workers().allocations().execute(() -> {
+            try {
+                ByteBuf larger = allocation.get();
+                connection.later(() -> {
+                    reader.grown(larger);
+                    connection.resume();
+                });
+            } catch (OutOfMemoryError e) {
+                connection.later(() -> connection.close(e.toString()));
+            }
+        });
+    }
+
+    /** Called when the connection has ended. */
+    void close() {
+        if (waiter != null) {
+            budget.forget(waiter);
+            waiter = null;
+        }
+    }
+}
