@@ -126,8 +126,9 @@ final class SnapshotRepair {
             return;
         }
         if (settings.others().isEmpty()) {
-            throw new DirectoryException(loss.what() + ", and neither the log nor another controller has that state."
-                    + " Restore the file from a copy, or start a new quorum from an exported image (docs/QUORUM.md)");
+            throw new DirectoryException(
+                    loss.what() + ", and neither the log nor another controller has that state."
+                            + " Restore the file from a copy, or start a new quorum from an exported image (docs/operating/controllers.md)");
         }
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
         while (!rebuiltFromAPeer()) {
@@ -136,10 +137,11 @@ final class SnapshotRepair {
                 return;
             }
             if (System.nanoTime() - deadline >= 0) {
-                throw new DirectoryException(loss.what() + ", and neither the log nor a running controller has that"
-                        + " state. Start the other controllers and then this one, or run: "
-                        + ClusterCommand.of("quorum replace " + settings.nodeId())
-                        + ". If they are lost too, start a new quorum from an exported image (docs/QUORUM.md)");
+                throw new DirectoryException(
+                        loss.what() + ", and neither the log nor a running controller has that"
+                                + " state. Start the other controllers and then this one, or run: "
+                                + ClusterCommand.of("quorum replace " + settings.nodeId())
+                                + ". If they are lost too, start a new quorum from an exported image (docs/operating/controllers.md)");
             }
             ActingController.pause();
         }

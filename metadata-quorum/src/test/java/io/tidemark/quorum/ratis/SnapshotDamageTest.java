@@ -99,7 +99,8 @@ class SnapshotDamageTest {
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> quorum.startNode(ONLY))
                     .isInstanceOf(DirectoryException.class)
-                    .hasMessageContainingAll(snapshot.toString(), "is damaged", "Restore", "docs/QUORUM.md");
+                    .hasMessageContainingAll(
+                            snapshot.toString(), "is damaged", "Restore", "docs/operating/controllers.md");
         }
         assertThat(snapshot).exists();
     }
