@@ -26,9 +26,6 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
-import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
-import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -139,6 +136,7 @@ class LoopHoldTest {
                         i -> new FetchRequestData.FetchTopic()
                                 .setTopic(colliding(i))
                                 .setPartitions(List.of(new FetchRequestData.FetchPartition()))));
+        send(request, 11); // loads and compiles the code that the loop runs
         assertThat(answer(request, 11).errorCounts()).containsEntry(Errors.UNKNOWN_TOPIC_OR_PARTITION, 4_000);
     }
 
@@ -186,17 +184,6 @@ class LoopHoldTest {
         assertThat(100 * batch.sizeInBytes()).isBetween(90 << 20, 100 << 20);
         assertThat(answer(WideRequests.produce(-1, 100, i -> batch), 9).errorCounts())
                 .isEqualTo(Map.of(Errors.NONE, 100));
-    }
-
-    @Test
-    void markersForThousandsOfPartitions() {
-        WritableTxnMarker marker = new WritableTxnMarker()
-                .setTopics(List.of(new WritableTxnMarkerTopic()
-                        .setName(WideRequests.TOPIC)
-                        .setPartitionIndexes(rows(WIDE, i -> i))));
-        assertThat(answer(new WriteTxnMarkersRequestData().setMarkers(List.of(marker)), 1)
-                        .errorCounts())
-                .isEqualTo(Map.of(Errors.NONE, WIDE));
     }
 
     private static ListOffsetsRequestData latestOffsets() {

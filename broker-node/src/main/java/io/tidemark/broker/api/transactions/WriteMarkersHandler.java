@@ -5,6 +5,7 @@ import io.tidemark.broker.api.Gather;
 import io.tidemark.broker.coordinator.transaction.BrokerTags;
 import io.tidemark.broker.coordinator.transaction.LocalMarkers;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.core.transaction.Marker;
 import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.net.Call;
@@ -13,6 +14,8 @@ import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
@@ -46,8 +49,15 @@ final class WriteMarkersHandler implements ApiHandler {
         }
         // T1.5: an administrator's marker may be the first trace of transactions in a log.
         PartitionLoop home = context.partitions().loop(call.loopIndex());
-        context.level().raise().thenAccept(refusal -> {
-            if (refusal.isEmpty()) {
+        CompletableFuture<Optional<TransactionLevel.Refusal>> raised =
+                context.level().raise().toCompletableFuture();
+        if (call.onWorker()) {
+            raised.join(); // X22: the markers of a large request are passed on by this worker.
+        }
+        raised.thenAccept(refusal -> {
+            if (refusal.isEmpty() && call.onWorker()) {
+                write(call);
+            } else if (refusal.isEmpty()) {
                 home.execute(() -> write(call));
             } else {
                 Errors error = Errors.forCode(refusal.get().error().clientCode());

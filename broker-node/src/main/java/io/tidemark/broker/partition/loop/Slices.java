@@ -6,11 +6,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Spreads work that concerns very many partitions over several turns of a loop, which serves its other connections in
- * between (X22). Work of up to {@link #ROWS} partitions is not delayed.
+ * between (X22). Work that fits into one slice is not delayed.
  */
 public final class Slices {
     /** The most partitions that one request reads or writes in one turn. */
     public static final int ROWS = 256;
+
+    /** Fewer, because a marker costs several times as much as a batch. */
+    private static final int TASKS = 64;
 
     private final PartitionLoop loop;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
@@ -43,12 +46,12 @@ public final class Slices {
 
     /**
      * Like {@link PartitionLoop#execute}, for a task that concerns one partition of possibly very many. At most {@link
-     * #ROWS} such tasks run in a turn. They keep their order, but other work may overtake them. May be called on any
+     * #TASKS} such tasks run in a turn. They keep their order, but other work may overtake them. May be called on any
      * thread.
      */
     public void execute(Runnable task) {
         loop.execute(() -> {
-            if (done < ROWS && waiting.isEmpty()) {
+            if (done < TASKS && waiting.isEmpty()) {
                 done++;
                 task.run();
             } else {
@@ -66,7 +69,7 @@ public final class Slices {
     }
 
     private void runWaiting() {
-        while (done < ROWS && !waiting.isEmpty()) {
+        while (done < TASKS && !waiting.isEmpty()) {
             done++;
             waiting.remove().run();
         }
