@@ -64,8 +64,8 @@ class ArchitectureTest {
     private static final List<String> LAYERS = List.of(
             "app", "health", "api", "coordinator", "net", "partition", "controllers", "security", "storage", "core");
 
-    /** The released names of two tools' main classes. */
-    private static final List<String> ENTRY_POINTS = List.of("inspect", "secure");
+    /** The released names of the main classes of two tools and of the drills. */
+    private static final List<String> ENTRY_POINTS = List.of("inspect", "secure", "drill");
 
     /** The packages that run partitions, for those above. */
     private static final List<String> PARTITIONS = List.of(
@@ -312,7 +312,7 @@ class ArchitectureTest {
 
     @Test
     void nothingUsesTheDrills() {
-        onlyIn(DRILL + "..", DRILL + "..").check(MAIN);
+        onlyIn(DRILL + "..", DRILL + "..", BROKER + "drill..").check(MAIN);
     }
 
     @Test
