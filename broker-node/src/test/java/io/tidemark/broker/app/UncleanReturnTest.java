@@ -219,6 +219,15 @@ class UncleanReturnTest {
             createTopic(cluster, 3, 2);
             commitAndFence(cluster, 5);
             internal.forEach(topic -> cluster.awaitIsr(topic, 0, 3));
+            try (Admin admin = GroupClients.admin(cluster)) {
+                // Both of the last two replicas are eligible then, whichever is fenced first.
+                AlterConfigOp two =
+                        new AlterConfigOp(new ConfigEntry("min.insync.replicas", "2"), AlterConfigOp.OpType.SET);
+                admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, internal.get(0)), List.of(two)))
+                        .all()
+                        .get();
+            }
             Path checkpoint = cluster.directory(1).resolve("replication-offset-checkpoint");
             Awaitility.await("the checkpoint of both high watermarks")
                     .atMost(BrokerCluster.PATIENCE)
