@@ -35,6 +35,8 @@ fi
 
 echo "building (log: target/build.log); the first time downloads the dependencies"
 rm -f "$stamp"
+# Maven would overwrite these jars in place, under the nodes that run from them. A deleted file stays whole for them.
+rm -f broker-node/target/broker-node-*.jar broker-node/target/lib/{shared-model,metadata-quorum}-*.jar
 started=$(mktemp target/.started.XXXXXX)
 trap 'rm -f "$started"' EXIT
 if ! mvn -B -Dstyle.color=never -DskipTests package 2>&1 | tee target/build.log | awk '
