@@ -2,6 +2,8 @@ package io.tidemark.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.docs.Links;
+import io.tidemark.docs.Tree;
 import io.tidemark.drill.ScriptsTest.Result;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -716,7 +718,7 @@ class ClusterScriptTest {
         assertThat(asked()).last().asString().doesNotContain("--ignore-formatted");
     }
 
-    /** A user who has only the tarball finds every file that its pages name. */
+    /** A user who has only the tarball finds every file that its pages, scripts and messages name. */
     @Test
     void tarballContainsAllFilesThatItsPagesName() throws Exception {
         Path jar = Files.write(folder.resolve("some.jar"), new byte[0]);
@@ -724,20 +726,26 @@ class ClusterScriptTest {
         run(Map.of("TIDEMARK_CLASSPATH", jar.toString()), ROOT.resolve("scripts/dist.sh"), "--out", tarball);
         Path unpacked = Files.createDirectory(folder.resolve("unpacked"));
         run(Map.of(), "-c", "tar -xzf '" + tarball + "' -C '" + unpacked + "' --strip-components=1");
-        Pattern name = Pattern.compile("(docs|bin|scripts|config)/[A-Za-z0-9-]+\\.(md|sh|properties|conf)");
-        for (String page : List.of("docs/reference/metrics", "docs/reference/metadata-log", "docs/reference/drills")) {
-            for (String line : Files.readAllLines(unpacked.resolve(page + ".md"))) {
-                Matcher names = name.matcher(line);
-                while (names.find()) {
-                    assertThat(Files.exists(unpacked.resolve(names.group()))
-                                    || line.contains("source tree")
-                                    || Set.of("scripts/kafka.sh", "scripts/dist.sh", "scripts/drill.sh")
-                                            .contains(names.group()))
-                            .as(page + ": " + line)
-                            .isTrue();
-                }
-            }
-        }
+        Links links = new Links(new Tree(unpacked));
+        List<Path> shipped = new Tree(unpacked).files();
+        List<Path> code = new Tree(ROOT)
+                .files().stream()
+                        .filter(file -> file.toString().contains("/src/main/"))
+                        .toList();
+        assertThat(links.broken()).isEmpty();
+        assertThat(links.missingFor(shipped)).isEmpty();
+        assertThat(links.missingFor(code)).isEmpty();
+        Pattern name = Pattern.compile("\\b(bin|config)/[\\w/-]+\\.(sh|properties|conf|ya?ml)");
+        assertThat(shipped.stream()
+                        .filter(file -> file.toString().endsWith(".md"))
+                        .flatMap(page -> name.matcher(Tree.read(page)).results()))
+                .isNotEmpty()
+                .allSatisfy(file -> assertThat(unpacked.resolve(file.group())).exists());
+        assertThat(unpacked.resolve("README.md"))
+                .content()
+                .contains("bin/cluster.sh up", "## Documentation")
+                .doesNotContain("quickstart.sh");
+        assertThat(run(Map.of(), unpacked.resolve("bin/drill.sh"), "--help")).contains("usage: bin/drill.sh");
         assertThat(run(Map.of(), unpacked.resolve("bin/cluster.sh"), "--help")).contains("usage: bin/cluster.sh");
     }
 
