@@ -92,7 +92,7 @@ public final class LogUpkeep {
         private ReplicaEvent done() {
             SegmentLog log = partition.log();
             if (deleted.segments() > 0) {
-                deleteFiles(log);
+                deleteFiles(log, deleted.to());
             }
             DeletedSegments all = before == null ? deleted : before.and(deleted);
             if (deleted.segments() > 0
@@ -106,10 +106,13 @@ public final class LogUpkeep {
         }
     }
 
-    private void deleteFiles(SegmentLog log) {
+    /** R3.27: until the files below {@code firstKept} are gone, a crash brings their records back. */
+    private void deleteFiles(SegmentLog log, long firstKept) {
         WorkOrder work = partition.work();
         work.swap(() -> log.deleteExpired(partition.loop().ports().blocking()), problem -> {
-            if (problem != null) {
+            if (problem == null) {
+                work.tell(new ReplicaEvent.LogStartStored(firstKept));
+            } else {
                 work.fail(problem);
             }
         });

@@ -56,10 +56,14 @@ class LogUpkeepTest {
     /** The flushes in the background, which the disk has not finished. */
     private final List<Runnable> flushes = new ArrayList<>();
 
+    /** The blocking work that the disk has not begun; it is held back only while {@link #holdsSwaps}. */
+    private final List<Runnable> swaps = new ArrayList<>();
+
     private final DiskRoom room = new DiskRoom(1_000);
     private int checkpoints;
     private int pauses;
     private boolean diskFails;
+    private boolean holdsSwaps;
     private PartitionLoop loop;
     private long nowMs = 1_000;
 
@@ -100,7 +104,11 @@ class LogUpkeepTest {
 
     private void pause(Runnable work) {
         pauses++;
-        work.run();
+        if (holdsSwaps && !hosts.get(0).paused()) {
+            swaps.add(work);
+        } else {
+            work.run();
+        }
     }
 
     /** Makes broker 1 the leader and only replica of all partitions, with ten records each. */
@@ -327,6 +335,24 @@ class LogUpkeepTest {
         host.upkeep().applyRetention(WRITTEN_MS + 2 * DAY_MS);
         turns(2);
         assertThat(pausedAtRename).containsExactly(false);
+    }
+
+    /** R3.26: a kill would bring the records back. */
+    @Test
+    void deletionBehindRetentionIsAnsweredWhenTheFilesAreGone() {
+        leadsWithRecords();
+        PartitionHost host = hosts.get(0);
+        holdsSwaps = true;
+        host.upkeep().applyRetention(WRITTEN_MS + 2 * DAY_MS);
+        turns(2);
+        assertThat(host.replica().logStart()).isEqualTo(10);
+        host.writes().deleteRecords(10, 1_000, (error, low) -> deletions.add(error + " " + low));
+        turns(2);
+        assertThat(deletions).isEmpty();
+
+        swaps.remove(0).run();
+        turns(1);
+        assertThat(deletions).containsExactly("NONE 10");
     }
 
     /** Returns a leader whose first segment is synced, and whose second, newer one is being flushed. */

@@ -282,17 +282,15 @@ public final class Replica {
 
     /**
      * Retention has deleted segments: the log now starts with the first remaining one. No checkpoint is needed, because
-     * that start is durable already.
+     * that start becomes durable when their files are gone (R3.27).
      */
     private void logStartMoved(long start, Effects effects) {
         if (start <= log.logStart()) {
             return;
         }
         log.logStart(start);
-        log.startStored(start);
         if (leading != null) {
             watchers.startMoved(effects);
-            leading.logStartStored(effects);
         }
     }
 

@@ -102,7 +102,7 @@ public sealed interface ReplicaEvent {
     /** The log was truncated and synced, at the batch boundary at or below the requested offset. */
     record LogTruncated(long logStart, long end, EpochHistory epochs) implements ReplicaEvent {}
 
-    /** Retention has durably deleted segments; the log starts at {@code logStart} or above it. */
+    /** Retention has raised the log start. {@link LogStartStored} follows when the segments are deleted durably. */
     record LogStartMoved(long logStart) implements ReplicaEvent {}
 
     /** The log start is durable: after any crash the log starts at {@code logStart} or above it. */

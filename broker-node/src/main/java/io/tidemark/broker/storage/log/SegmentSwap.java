@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /**
  * Replaces the files of sealed segments by a {@link NewSegment} (G1.52). The task is taken on the partition loop,
  * {@link #run} on another thread beside appends and reads, and handed back with {@link CleanedLog#completed}. Until then
- * readers use the originals, whose files are open. Nothing else may add or remove segments meanwhile (G1.50).
+ * readers use the originals, whose files are open. Only a roll may change the list of segments meanwhile (G1.50).
  *
  * <pre>
  *   BASE.log.cleaned   a crash leaves the originals

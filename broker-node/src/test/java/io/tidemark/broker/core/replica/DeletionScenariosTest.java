@@ -204,7 +204,7 @@ class DeletionScenariosTest {
         assertThat(world.ask(2).position().logStart()).isEqualTo(9);
     }
 
-    /** The segments are deleted durably before the replica receives the event, so no checkpoint is needed. */
+    /** The deletion of the segments makes the log start durable, so no checkpoint is needed. */
     @Test
     void followersDeleteWhatRetentionDeletesAtTheLeader() {
         world.at(1).step(world.now, new ReplicaEvent.Watch(77, true));
@@ -218,6 +218,8 @@ class DeletionScenariosTest {
         assertThat(answer(1, asked)).isNull();
         hearAndTell(2);
         hearAndTell(3);
+        assertThat(answer(1, asked)).as("the leader still has the files").isNull();
+        world.at(1).step(world.now, new ReplicaEvent.LogStartStored(5));
         done(asked, 5);
         assertThat(world.at(2).replica.logStart()).isEqualTo(5);
     }
