@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("core")
 class OpenPortsTest {
     private static final String PAGE =
-            " without encryption or authentication; allow only those that need it (docs/operating/production.md, \"Who may"
-                    + " reach a node\")";
+            " without encryption or authentication; allow only those that need it (docs/operating/production.md#network)";
 
     private static ConfigReader reader(Map<String, String> more) {
         Map<String, String> values = new HashMap<>(Map.of(
