@@ -222,7 +222,7 @@ class DamagedPartitionTest {
         assertThat(readFrom(cluster, DAMAGED + 1)).hasSize(RECORDS - DAMAGED - 1);
         assertThat(problems(cluster, leader))
                 .startsWith(TOPIC + "-0: offset " + DAMAGED + " cannot be read from this broker's disk: ")
-                .contains("docs/operating/troubleshooting.md");
+                .contains("docs/operating/storage.md");
         assertThat(cluster.fatal()).isEmpty();
     }
 
