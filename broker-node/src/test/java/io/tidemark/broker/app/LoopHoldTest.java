@@ -26,6 +26,9 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -184,6 +187,17 @@ class LoopHoldTest {
         assertThat(100 * batch.sizeInBytes()).isBetween(90 << 20, 100 << 20);
         assertThat(answer(WideRequests.produce(-1, 100, i -> batch), 9).errorCounts())
                 .isEqualTo(Map.of(Errors.NONE, 100));
+    }
+
+    @Test
+    void markersForThousandsOfPartitions() {
+        WritableTxnMarker marker = new WritableTxnMarker()
+                .setTopics(List.of(new WritableTxnMarkerTopic()
+                        .setName(WideRequests.TOPIC)
+                        .setPartitionIndexes(rows(WIDE, i -> i))));
+        assertThat(answer(new WriteTxnMarkersRequestData().setMarkers(List.of(marker)), 1)
+                        .errorCounts())
+                .isEqualTo(Map.of(Errors.NONE, WIDE));
     }
 
     private static ListOffsetsRequestData latestOffsets() {
