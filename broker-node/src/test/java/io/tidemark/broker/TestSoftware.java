@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Assumptions;
  * {@code scripts/dev/test-software.sh} checks and installs the software.
  */
 public enum TestSoftware {
-    /** For the source code of an older version. */
-    GIT("git"),
     KCAT("kcat"),
     KAFKA_PYTHON("kafka-python"),
     CONFLUENT_KAFKA("confluent-kafka"),
@@ -64,10 +62,14 @@ public enum TestSoftware {
                 .waitFor();
         if (status != 0) {
             assertThat(status).as("whether %s is there", name).isIn(MISSING, NOT_ALLOWED);
-            String told = status == MISSING ? name : name + " (not allowed here)";
-            Files.createDirectories(LEFT_OUT);
-            Files.write(LEFT_OUT.resolve(told), new byte[0]);
-            Assumptions.abort(told + " is missing");
+            leaveOut(status == MISSING ? name : name + " (not allowed here)");
         }
+    }
+
+    /** Skips the calling test, and adds the missing thing to the last line of the build. */
+    public static void leaveOut(String missing) throws IOException {
+        Files.createDirectories(LEFT_OUT);
+        Files.write(LEFT_OUT.resolve(missing), new byte[0]);
+        Assumptions.abort(missing + " is missing");
     }
 }

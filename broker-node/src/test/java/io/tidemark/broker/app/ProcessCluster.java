@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.released.Release;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,8 +41,6 @@ final class ProcessCluster implements AutoCloseable {
     final Path inventory;
     private final Path data;
     private final String bootstrap;
-    /** Environment of the next command, for its tools and for the nodes that it starts. */
-    private Map<String, String> environment;
 
     /** The exit status and the output of a command. */
     record Run(int status, String output) {}
@@ -49,26 +48,22 @@ final class ProcessCluster implements AutoCloseable {
     private ProcessCluster(Path data, Path inventory) throws Exception {
         this.data = data;
         this.inventory = inventory;
-        this.environment = NodeClasses.environment();
         this.bootstrap = cluster("bootstrap").output().strip();
     }
 
     /** Formats and starts a cluster of this build whose files are in {@code data}. */
     static ProcessCluster start(Path data) throws Exception {
-        return start(data, NodeClasses.environment());
+        ProcessCluster cluster = unformatted(data);
+        cluster.succeeds("format");
+        cluster.succeeds("up");
+        return cluster;
     }
 
-    /**
-     * Formats and starts a cluster with its files in {@code data}. Its nodes run in {@code environment}. The tools of the
-     * scripts are always those of this build, and so are nodes that are started later.
-     */
-    static ProcessCluster start(Path data, Map<String, String> environment) throws Exception {
-        ProcessCluster cluster = new ProcessCluster(data, Files.write(data.resolve("six.conf"), onFreePorts()));
-        cluster.succeeds("format");
-        cluster.environment = environment;
-        cluster.succeeds("up");
-        cluster.environment = NodeClasses.environment();
-        return cluster;
+    /** Writes only the inventory, with these further lines. */
+    static ProcessCluster unformatted(Path data, String... settings) throws Exception {
+        List<String> lines = onFreePorts();
+        lines.addAll(List.of(settings));
+        return new ProcessCluster(data, Files.write(data.resolve("six.conf"), lines));
     }
 
     @Override
@@ -82,14 +77,11 @@ final class ProcessCluster implements AutoCloseable {
         return run;
     }
 
-    /** Runs a command in another environment, such as that of an earlier version. */
-    Run cluster(String arguments, Map<String, String> other) throws IOException, InterruptedException {
-        environment = other;
-        try {
-            return cluster(arguments);
-        } finally {
-            environment = NodeClasses.environment();
-        }
+    /** Runs a command with the scripts and the jars of a release. */
+    Run succeeds(String command, Release release) throws Exception {
+        Run run = run(release.script("cluster.sh"), command, release.environment());
+        assertThat(run.status()).as(command + ": " + run.output()).isZero();
+        return run;
     }
 
     Run cluster(String arguments) throws IOException, InterruptedException {
@@ -97,8 +89,12 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     Run run(String script, String arguments) throws IOException, InterruptedException {
+        return run(SCRIPTS.resolve(script), arguments, NodeClasses.environment());
+    }
+
+    Run run(Path script, String arguments, Map<String, String> environment) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
-                SCRIPTS.resolve(script).toString(),
+                script.toString(),
                 "--inventory",
                 inventory.toString(),
                 "--data",
