@@ -52,10 +52,7 @@ class MainsTest {
                         BrokerMain.class.getName(),
                         StatusMain.class.getName(),
                         FormatMain.class.getName(),
-                        SimMain.class.getName(),
-                        // The names of the first release.
-                        "io.tidemark.model.config.FormatMain",
-                        "io.tidemark.quorum.inspect.StatusMain");
+                        SimMain.class.getName());
         assertThat(mains())
                 .allSatisfy(main ->
                         assertThat(first(main).getFullName()).isEqualTo(ProcessStart.class.getName() + ".begin()"));

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests what all scripts have in common: they print help, and refuse unknown arguments with one line and a failing exit
@@ -50,32 +49,6 @@ class ScriptsTest {
         assertThat(result.status).isNotZero();
         assertThat(result.out).isEmpty();
         assertThat(result.err).isNotEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "bench",
-                "build",
-                "clients",
-                "conformance",
-                "fuzz",
-                "jmh",
-                "kafka-cluster",
-                "mutation",
-                "scale",
-                "sim",
-                "tools-check"
-            })
-    void scriptOfTheFirstReleaseKeepsItsPath(String name) throws IOException {
-        assertThat(ROOT.resolve("scripts/" + name + ".sh").toRealPath())
-                .isEqualTo(ROOT.resolve("scripts/dev/" + name + ".sh").toRealPath());
-    }
-
-    @Test
-    void benchmarkTakesBothAsItsTargets() throws Exception {
-        Result result = run(List.of(ROOT.resolve("scripts/bench.sh").toString(), "--target", "both", "--next"));
-        assertThat(result.err).contains("unknown argument --next");
     }
 
     @Test

@@ -1,0 +1,99 @@
+package io.tidemark.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Writes the folder of a release from its sources and from its running jars. */
+final class Recorder {
+    private final String release;
+    private final Path jars;
+    private final Path work;
+    private final Path folder;
+    private final Build build;
+
+    /** @param releases all releases, oldest first */
+    Recorder(String release, List<String> releases, Path work) throws IOException, InterruptedException {
+        assertThat(releases).as("releases.txt").contains(release);
+        Release built = Release.require(release, work);
+        this.release = release;
+        this.jars = built.jars();
+        this.work = work;
+        this.folder = Files.createDirectories(Build.RELEASED.resolve(release));
+        this.build = new Build(built.root(), built.environment(), releases.subList(0, releases.indexOf(release) + 1));
+    }
+
+    void record() throws Exception {
+        Files.writeString(
+                folder.resolve("scripts.txt"),
+                bash("cd \"$ROOT\"; find -L scripts -maxdepth 2 -name '*.sh' -perm -u+x | sort"));
+        copyConfiguration();
+        writeNews("mains.txt", mains());
+        // A release may have lost a call of an earlier one. The sources must pass those of all.
+        try (Steps steps = new Steps(new Build(build.root(), build.environment(), List.of(release)), work)) {
+            steps.run("calls.txt", new Offer());
+        }
+        try (Steps steps = new Steps(build, work)) {
+            writeNews("session.txt", steps.run("session.txt", new Offer()));
+        }
+    }
+
+    /** Copies without comments, except for the keys that a node's file shows as comments. */
+    private void copyConfiguration() throws IOException, InterruptedException {
+        bash("cd \"$ROOT/config\"; for file in *.conf *.properties; do grep -E '^([^#]|#[a-z][a-z0-9._-]*=)' $file"
+                + " >\"$RELEASED/" + release + "/$file\"; done");
+        Files.writeString(
+                folder.resolve("drills.yaml"),
+                bash("for file in \"$ROOT\"/config/drills/*.yaml; do echo ---; grep -v '^ *#' \"$file\"; done"));
+    }
+
+    private Offer mains() throws IOException, InterruptedException {
+        List<String> names = bash("cd \"$ROOT\"; grep -rl 'static void main(' */src/main/java")
+                .lines()
+                .map(file -> file.replaceAll(".*/src/main/java/|\\.java$", "").replace('/', '.'))
+                .toList();
+        List<URL> classPath = new ArrayList<>();
+        try (Stream<Path> files = Files.list(jars)) {
+            for (Path jar : files.toList()) {
+                classPath.add(jar.toUri().toURL());
+            }
+        }
+        try (URLClassLoader loader = new URLClassLoader(classPath.toArray(URL[]::new), new OnlyPicocli())) {
+            return Mains.of(names, loader);
+        }
+    }
+
+    /** Writes only the names that the earlier releases lack. */
+    private void writeNews(String file, Offer offer) throws IOException {
+        Offer news = offer;
+        for (String earlier : build.releases().subList(0, build.releases().size() - 1)) {
+            news = news.without(Offer.read(Build.RELEASED.resolve(earlier).resolve(file)));
+        }
+        Files.write(folder.resolve(file), news.lines());
+    }
+
+    private String bash(String command) throws IOException, InterruptedException {
+        Build.Result result = build.bash("set -e -o pipefail; " + command, work);
+        assertThat(result.status()).as("%s%n%s", command, result.err()).isZero();
+        return result.out();
+    }
+
+    /** Shares picocli with the release, so that the test can read the annotations of its classes. */
+    private static final class OnlyPicocli extends ClassLoader {
+        OnlyPicocli() {
+            super(getPlatformClassLoader());
+        }
+
+        @Override
+        protected Class<?> findClass(String name) throws ClassNotFoundException {
+            return name.startsWith("picocli.") ? Class.forName(name) : super.findClass(name);
+        }
+    }
+}

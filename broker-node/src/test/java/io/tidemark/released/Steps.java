@@ -1,0 +1,149 @@
+package io.tidemark.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.config.HealthConfig;
+import io.tidemark.quorum.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** Runs a file of steps with one build, checks their statuses and collects what they answer. session.txt explains steps. */
+final class Steps implements AutoCloseable {
+    /** A node publishes its MBeans every five seconds. */
+    private static final Duration BEANS_APPEAR = Duration.ofSeconds(30);
+
+    private static final int AT_A_TIME = 2;
+
+    private record Step(int status, String command) {}
+
+    private final Build build;
+    private final Path work;
+    private final Map<Integer, Integer> ports = new TreeMap<>();
+    private final ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME);
+    private final Clients clients;
+
+    Steps(Build build, Path work) throws IOException {
+        this.build = build;
+        this.work = Files.createDirectories(work);
+        List.of(1, 2, 3, 101, 102, 103).forEach(id -> ports.put(id, FreePorts.next()));
+        writeInventory("cluster.conf", 101, 1, 2, 3);
+        writeInventory("idle.conf", 101, 102, 103, 1, 2, 3);
+        clients = new Clients("127.0.0.1:" + ports.get(1));
+    }
+
+    private void writeInventory(String name, int... ids) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (int id : ids) {
+            String role = id > 100 ? "controller" : "broker";
+            lines.add("%d %s 127.0.0.1 %d %s-%d".formatted(id, role, ports.get(id), role, id));
+        }
+        lines.addAll(List.of("set all default.replication.factor=3", "set all min.insync.replicas=2"));
+        Files.write(work.resolve(name), lines);
+    }
+
+    /** @param expected the answers of the releases; a step waits for the MBeans among them */
+    Offer run(String file, Offer expected) throws Exception {
+        Offer answers = new Offer();
+        for (List<Step> paragraph : paragraphs(file)) {
+            List<Callable<Offer>> steps = new ArrayList<>();
+            paragraph.forEach(step -> steps.add(() -> run(step, expected.below(step.command()))));
+            for (Future<Offer> answer : threads.invokeAll(steps)) {
+                answers.addAll(answer.get());
+            }
+        }
+        return answers;
+    }
+
+    private List<List<Step>> paragraphs(String file) throws IOException {
+        List<List<Step>> paragraphs = new ArrayList<>(List.of(new ArrayList<>()));
+        boolean wanted = false;
+        for (String line : Build.linesOf(Build.RELEASED.resolve(file))) {
+            String[] words = line.split(" ", 2);
+            if (line.isBlank()) {
+                paragraphs.add(new ArrayList<>());
+            } else if (words[0].equals("since")) {
+                assertThat(Build.RELEASED.resolve(words[1])).isDirectory();
+                wanted = build.releases().contains(words[1]);
+            } else if (wanted) {
+                paragraphs.get(paragraphs.size() - 1).add(new Step(Integer.parseInt(words[0]), words[1]));
+            }
+        }
+        return paragraphs;
+    }
+
+    private Offer run(Step step, Offer expected) throws Exception {
+        String[] words = step.command().split(" ", 3);
+        return switch (words[0]) {
+            case "GET" -> get(step, Integer.parseInt(words[1]), words[2]);
+            case "BEANS" -> beans(step.command(), words[1], expected);
+            case "KEYS" -> clients.keys(step.command(), words[1]);
+            case "CLIENTS" -> clients.produceAndConsume();
+            case "TRANSACTION" -> clients.transact();
+            default -> bash(step);
+        };
+    }
+
+    private Offer bash(Step step) throws IOException, InterruptedException {
+        Build.Result result = build.bash(step.command(), work);
+        assertThat(result.status())
+                .as("exit status of %s%n%s%s", step.command(), result.out(), result.err())
+                .isEqualTo(step.status());
+        return Answers.of(step.command(), result.out());
+    }
+
+    private Offer get(Step step, int node, String path) throws IOException, InterruptedException {
+        URI page = URI.create("http://127.0.0.1:" + (ports.get(node) + HealthConfig.DISTANCE) + path);
+        HttpResponse<String> response = HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(page).timeout(BEANS_APPEAR).build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode())
+                .as("status of %s%n%s", step.command(), response.body())
+                .isEqualTo(step.status());
+        Offer offer = Answers.of(step.command(), response.body());
+        String type = response.headers().firstValue("Content-Type").orElse("none");
+        offer.add(step.command(), "Content-Type", List.of(type.split(";", 2)[0]));
+        return offer;
+    }
+
+    private Offer beans(String heading, String node, Offer expected) throws IOException {
+        String process =
+                Files.readString(work.resolve("data/run/node-" + node + ".pid")).strip();
+        AtomicReference<Offer> seen = new AtomicReference<>(new Offer());
+        try {
+            Awaitility.await().atMost(BEANS_APPEAR).pollInSameThread().until(() -> {
+                seen.set(Beans.of(heading, process));
+                return !seen.get().isEmpty() && expected.without(seen.get()).isEmpty();
+            });
+        } catch (ConditionTimeoutException e) {
+            assertThat(expected.without(seen.get()).lines()).as("lost MBeans").isEmpty();
+            throw e;
+        }
+        return seen.get();
+    }
+
+    /** Kills the nodes: their data is thrown away. */
+    @Override
+    public void close() throws IOException, InterruptedException {
+        threads.shutdownNow();
+        clients.close();
+        if (Files.exists(work.resolve("data/run"))) {
+            build.bash("for node in 1 2 3 101; do cluster kill $node; done", work);
+        }
+    }
+}

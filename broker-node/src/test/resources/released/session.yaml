@@ -1,0 +1,16 @@
+# The drill of session.txt. It is as short as a drill with a fault can be, since only the fields of its report count.
+name: session
+promise: A killed leader loses no record.
+cluster:
+  topics:
+    - {name: drilled, partitions: 1, configs: {min.insync.replicas: 2}}
+workload:
+  producers:
+    - {name: steady, acks: all, rate: 50}
+  consumers:
+    - {name: reader}
+steps:
+  - {at: 1s, do: kill, node: leader of drilled-0, as: victim}
+  - {at: 1s, do: await, until: new-leader, partition: drilled-0}
+  - {at: 1s, do: start, node: victim}
+length: 2s
