@@ -51,6 +51,13 @@ final class LogOptions {
             description = "show this help")
     private boolean help;
 
+    /** The first release accepts it, and ends with status 0. */
+    @Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            hidden = true)
+    private boolean version;
+
     @Option(names = "--json", description = "print JSON (docs/reference/metadata-log-json.md has the schema)")
     private boolean json;
 

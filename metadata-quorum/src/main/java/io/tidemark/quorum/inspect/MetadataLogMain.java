@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
 /** Reads the metadata log of a running cluster or of a controller's directory, and answers questions about it. */
 @Command(
         name = MetadataLogMain.NAME,
+        mixinStandardHelpOptions = true,
         description = "Reads the metadata log of a running cluster, or of a controller's directory.",
         subcommands = {
             DumpCommand.class,
