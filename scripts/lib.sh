@@ -125,7 +125,7 @@ memory_options() {
   [[ $1 != controller ]] || heap=${TIDEMARK_CONTROLLER_HEAP_OPTS:--Xmx256m}
   # A small young generation stays in the cache: its collections take one or two milliseconds, instead of a hundred with
   # the default of a third of the heap. A controller is never busy enough to profit from the optimizing compiler; a
-  # broker pays its cost once (PERFORMANCE.md has the figures, and when to turn it off).
+  # broker pays its cost once (docs/internals/benchmarks.md says when to turn it off).
   MEMORY_OPTIONS=(-XX:+UseSerialGC -Xmn32m)
   [[ $1 != controller ]] || MEMORY_OPTIONS=(-XX:+UseSerialGC -Xmn8m -XX:TieredStopAtLevel=1)
   for word in ${TIDEMARK_HEAP_OPTS:-$heap}; do

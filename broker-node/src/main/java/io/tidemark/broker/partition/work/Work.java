@@ -6,7 +6,7 @@ import java.io.IOException;
 /**
  * A piece of work for one partition, run by {@link WorkOrder} when its turn comes. Work that comes with every request
  * is a named class instead of a lambda: if the JVM runs without its slow compiler (C2), each capturing lambda costs a
- * call into the JVM (PERFORMANCE.md).
+ * call into the JVM.
  */
 public abstract class Work {
     /** True if all batches staged in the log must be written before this work runs. */
