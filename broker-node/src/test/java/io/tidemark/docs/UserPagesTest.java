@@ -24,7 +24,7 @@ class UserPagesTest {
     private static final int MOST_BYTES = 12_000;
 
     /** The pages for users outside docs/. */
-    private static final List<String> AT_THE_ROOT = List.of("README.md");
+    private static final List<String> AT_THE_ROOT = List.of("README.md", "PERFORMANCE.md");
 
     private static final Pattern RULE_OR_TEST =
             Pattern.compile("\\b([RGTU]\\d+\\.\\d+|(TX|[BIKSX])\\d{1,2}|[A-Z]\\w+Test|io\\.tidemark\\.[\\w.]+)\\b");
