@@ -549,11 +549,7 @@ class AccessTest {
     }
 
     private static void await(ThrowingRunnable assertion) {
-        Awaitility.await()
-                .pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .atMost(BrokerCluster.PATIENCE)
-                .untilAsserted(assertion);
+        Awaitility.await().pollInSameThread().atMost(BrokerCluster.PATIENCE).untilAsserted(assertion);
     }
 
     private static Set<Errors> errors(AbstractResponse response) {

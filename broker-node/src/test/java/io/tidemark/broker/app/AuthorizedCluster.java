@@ -20,7 +20,6 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -253,7 +252,6 @@ final class AuthorizedCluster implements AutoCloseable {
                 .max()
                 .orElseThrow();
         Awaitility.await()
-                .pollDelay(Duration.ZERO)
                 .atMost(BrokerCluster.PATIENCE)
                 .until(() -> brokers.stream().allMatch(broker -> broker.image().index() >= newest));
     }

@@ -117,7 +117,6 @@ final class TransactionClients implements AutoCloseable {
     void awaitState(String id, TransactionState state) {
         await(id + " is " + state)
                 .atMost(BrokerCluster.PATIENCE)
-                .pollDelay(Duration.ZERO)
                 .until(() -> describe(id).state() == state);
     }
 

@@ -1,0 +1,22 @@
+package io.tidemark.node;
+
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.platform.launcher.LauncherSession;
+import org.junit.platform.launcher.LauncherSessionListener;
+
+/**
+ * Makes Awaitility test a condition at once, and then at growing intervals. By default it first waits 100 ms, although
+ * most conditions hold sooner. JUnit finds this listener as a service, in all modules.
+ */
+public final class PromptWaiting implements LauncherSessionListener {
+    private static final long FIRST_INTERVAL_MS = 5;
+    private static final long LONGEST_INTERVAL_MS = 100;
+
+    @Override
+    public void launcherSessionOpened(LauncherSession session) {
+        Awaitility.setDefaultPollDelay(Duration.ZERO);
+        Awaitility.setDefaultPollInterval(
+                (polls, previous) -> Duration.ofMillis(Math.min(LONGEST_INTERVAL_MS, FIRST_INTERVAL_MS * polls)));
+    }
+}
