@@ -1,4 +1,5 @@
-# What the harness must find, on any system: acks=1 promises nothing when the leader dies.
+# What the harness must find, on any system: acks=1 promises nothing when the leader dies. The session outlasts
+# the pause, so that the followers are still in the ISR then.
 name: acks-one-tail-lost
 promise: >
   If a leader dies while its followers are paused, records acknowledged with acks=1 are lost with it; records

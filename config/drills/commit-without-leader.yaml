@@ -6,8 +6,6 @@ promise: >
   A transaction that commits while one of its partitions has no leader is read completely when the leader is back, even
   if the next transaction aborts.
 cluster:
-  settings:
-    broker: {transaction.state.log.num.partitions: 3}
   topics:
     - {name: orders, assignment: [[1, 2, 3]]}
     - {name: invoices, assignment: [[2, 1, 3]]}

@@ -5,8 +5,6 @@ promise: >
   Clients that read, process and write in transactions produce each result exactly once while brokers, coordinators and
   the clients themselves die: no transaction is torn, nothing aborted is read, and no transaction stays open.
 cluster:
-  settings:
-    broker: {transaction.state.log.num.partitions: 3}
   topics:
     - {name: orders, partitions: 2}
     - {name: invoices, partitions: 3}

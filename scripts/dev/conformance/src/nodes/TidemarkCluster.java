@@ -316,9 +316,6 @@ final class TidemarkCluster implements Nodes {
         properties.put("process.roles", "controller");
         secureQuorum(properties, "controller-" + id);
         properties.put("metadata.log.dir", directory(id).getPath());
-        // A test waits for the first election; both ends are in one process.
-        properties.put("quorum.election.timeout.min.ms", "150");
-        properties.put("quorum.election.timeout.max.ms", "300");
         return properties;
     }
 

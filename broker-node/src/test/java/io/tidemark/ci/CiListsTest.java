@@ -106,14 +106,13 @@ class CiListsTest {
                 .map(words -> Integer.valueOf(words.get(0)))
                 .distinct()
                 .toList();
-        assertThat(parts)
-                .isEqualTo(IntStream.rangeClosed(1, parts.size()).boxed().toList());
+        assertThat(parts).isEqualTo(IntStream.range(0, parts.size()).boxed().toList());
     }
 
     @Test
-    void quickstartAndUpgradeAreInEveryRun() {
-        assertThat(List.of("QuickstartScriptTest", "UpgradeTest"))
-                .allMatch(name -> isIn("cluster", name) || isIn("machine", name));
+    void quickstartAndUpgradeAreInEveryRun() throws IOException {
+        assertThat(entries(".ci/parts.txt"))
+                .contains(List.of("0", "test", "QuickstartScriptTest"), List.of("0", "test", "UpgradeTest"));
     }
 
     @Test

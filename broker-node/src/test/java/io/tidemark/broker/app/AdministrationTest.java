@@ -38,7 +38,7 @@ class AdministrationTest {
 
     @Test
     void recordsConfigurationsAndLeadersChangeByRequest(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 2_000, Map.of());
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of());
                 Admin admin = GroupClients.admin(cluster)) {
             GroupClients.createTopic(cluster, "orders", 1, 3);
             GroupClients.produce(cluster, "orders", 1, 0, 10);

@@ -6,7 +6,6 @@ import io.tidemark.broker.net.LogLines;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.broker.net.SampleRequests;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.quorum.ratis.QuorumHarness;
 import io.tidemark.quorum.ratis.QuorumServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -139,11 +138,7 @@ class BadInputFootprintTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new BrokerCluster(
-                root,
-                QuorumHarness.withCoreAndPatience(root, 3, 30_000),
-                3,
-                Map.of("auto.create.topics.enable", "false"));
+        cluster = new BrokerCluster(root, 3, 3, Map.of("auto.create.topics.enable", "false"));
         GroupClients.createTopic(cluster, SERVED, 1, 3);
         GroupClients.createTopic(cluster, VICTIM, 1, 3);
         brokerPorts = cluster.image().brokers().values().stream()

@@ -43,8 +43,9 @@ public final class BrokerCluster implements AutoCloseable {
     private final IntFunction<Map<String, String>> own;
     private final List<String> fatal = new CopyOnWriteArrayList<>();
 
-    public BrokerCluster(Path root, int controllers, int brokerCount, long sessionMs, Map<String, String> extra) {
-        this(root, QuorumHarness.withCore(root, controllers, sessionMs), brokerCount, extra);
+    /** @param extra settings of all brokers; the controllers get the session timeout among them too */
+    public BrokerCluster(Path root, int controllers, int brokerCount, Map<String, String> extra) {
+        this(root, controllers, brokerCount, extra, id -> Map.of());
     }
 
     /** @param own settings of a single broker, by id, in addition to those of all brokers */
@@ -52,10 +53,9 @@ public final class BrokerCluster implements AutoCloseable {
             Path root,
             int controllers,
             int brokerCount,
-            long sessionMs,
             Map<String, String> extra,
             IntFunction<Map<String, String>> own) {
-        this(root, QuorumHarness.withCore(root, controllers, sessionMs), brokerCount, extra, own);
+        this(root, QuorumHarness.withCore(root, controllers, sessionMs(extra)), brokerCount, extra, own);
     }
 
     /** Starts brokers 1, 2, ... with the given quorum, which is closed with this cluster. */
@@ -81,6 +81,11 @@ public final class BrokerCluster implements AutoCloseable {
         startTogether();
     }
 
+    private static long sessionMs(Map<String, String> settings) {
+        return Long.parseLong(
+                settings.getOrDefault("broker.session.timeout.ms", String.valueOf(QuorumHarness.SESSION_MS)));
+    }
+
     /** Returns when every broker knows that all of them are in service. */
     private void startTogether() {
         List<CompletableFuture<Void>> starts = brokers.values().stream()
@@ -97,7 +102,6 @@ public final class BrokerCluster implements AutoCloseable {
                 .orElse(0);
         Awaitility.await("the image in which all brokers are in service")
                 .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(10))
                 .until(() -> brokers.values().stream()
                         .allMatch(broker -> broker.image().index() >= newest));
     }

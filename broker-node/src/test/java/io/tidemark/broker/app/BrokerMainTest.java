@@ -64,7 +64,7 @@ class BrokerMainTest {
 
     @Test
     void foreignDataDirectoryEndsTheProcessWithTheReason() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(folder, 3, 1, 5_000, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(folder, 3, 1, Map.of())) {
             String foreign = Uuids.random();
             NodeDirectory.format(folder.resolve("foreign"), foreign, ID, false);
             Process process = start(voters(cluster), folder.resolve("foreign"));
@@ -84,7 +84,7 @@ class BrokerMainTest {
                 .isZero();
         mounted = disk;
         Path data = disk.resolve("data");
-        try (BrokerCluster cluster = new BrokerCluster(folder, 1, 1, 2_000, Map.of());
+        try (BrokerCluster cluster = new BrokerCluster(folder, 1, 1, Map.of());
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             NodeDirectory.format(data, cluster.quorum().clusterId(), ID, false);
             Process first = start(voters(cluster), data, "-Djava.io.tmpdir=" + folder);

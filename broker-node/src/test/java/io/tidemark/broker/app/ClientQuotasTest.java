@@ -67,7 +67,7 @@ class ClientQuotasTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new BrokerCluster(root, 1, 2, 30_000, Map.of("quota.window.num", "2"));
+        cluster = new BrokerCluster(root, 1, 2, Map.of("quota.window.num", "2"));
         port = cluster.image().broker(1).endpoints().get(0).port();
         admin = GroupClients.admin(cluster);
         set("client-id", null, "consumer_byte_rate", 1.0);
@@ -275,7 +275,7 @@ class ClientQuotasTest {
     void connectionsAboveTheRateOfTheirAddressAreClosed() throws Exception {
         set("ip", "127.0.0.1", "connection_creation_rate", 1.0);
         try {
-            await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> !isServed());
+            await().pollInterval(Duration.ofMillis(1)).until(() -> !isServed());
         } finally {
             set("ip", "127.0.0.1", "connection_creation_rate", null);
         }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.quorum.ratis.QuorumHarness;
 import io.tidemark.quorum.ratis.QuorumServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -83,11 +82,7 @@ class ClusterBadInputTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new BrokerCluster(
-                root,
-                QuorumHarness.withCoreAndPatience(root, 3, 30_000),
-                3,
-                Map.of("auto.create.topics.enable", "false"));
+        cluster = new BrokerCluster(root, 3, 3, Map.of("auto.create.topics.enable", "false"));
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             admin.createTopics(List.of(
                             new NewTopic(TOPIC, 1, (short) 3).configs(Map.of("min.insync.replicas", "3")),

@@ -50,7 +50,6 @@ class CompactedClusterTest {
                 root,
                 1,
                 3,
-                6_000,
                 Map.of(
                         "health.port",
                         "0",

@@ -48,13 +48,10 @@ class DamagedPartitionTest {
     /** Distance from the magic byte of a batch to the first byte of its first value. */
     private static final int MAGIC_BEFORE_VALUE = 51;
 
-    private static final Map<String, String> SETTINGS =
-            Map.of("broker.session.timeout.ms", "1000", "broker.heartbeat.interval.ms", "200");
-
     /** Only clients verify the checksums of fetched records. They retry instead of reporting a wrong checksum. */
     @Test
     void undamagedReplicaLeadsAndTheLogIsReplacedIfItsRepairFails(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             int leader = filled(cluster, 3);
             Files.createDirectories(Path.of(segment(cluster, leader) + ".repair.cleaned"));
             damage(cluster, leader, 0);
@@ -79,7 +76,7 @@ class DamagedPartitionTest {
      */
     @Test
     void onlyCopyIsKeptAndUndamagedRecordsAreServed(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of())) {
             int leader = filled(cluster, 1);
             damage(cluster, leader, MAGIC_BEFORE_VALUE);
 
@@ -107,7 +104,6 @@ class DamagedPartitionTest {
                 root,
                 1,
                 3,
-                9_000,
                 Map.of(
                         "log.scrub.interval.ms",
                         "1000",
@@ -142,7 +138,7 @@ class DamagedPartitionTest {
     /** G3.9. */
     @Test
     void operatorSkipsOnlyRecordsThatNoReplicaHas(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, 9_000, Map.of("replica.lag.time.max.ms", "5000"))) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, Map.of("replica.lag.time.max.ms", "5000"))) {
             filled(cluster, 2);
             damage(cluster, 1, 0);
             damage(cluster, 2, 0);
@@ -180,7 +176,6 @@ class DamagedPartitionTest {
                         root,
                         1,
                         3,
-                        9_000,
                         Map.of("offsets.topic.num.partitions", "1", "offsets.topic.replication.factor", "3"));
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             filled(cluster, 3);

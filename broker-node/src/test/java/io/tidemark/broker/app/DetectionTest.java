@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * B5 and B6 with whole brokers: a failed leader is replaced at once, and the cluster continues without controllers.
  */
-@Tag("cluster")
+@Tag("long")
 class DetectionTest {
     private static final String TOPIC = "orders";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
@@ -49,8 +49,7 @@ class DetectionTest {
 
     @Test
     void killedLeaderIsReplacedBeforeItsSessionExpires(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster =
-                new BrokerCluster(root, 1, 3, 3_600_000, Map.of("broker.session.timeout.ms", "3600000"))) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of("broker.session.timeout.ms", "3600000"))) {
             createTopic(cluster);
             PartitionState before = cluster.awaitIsr(TOPIC, 0, 3);
             await(
@@ -70,11 +69,7 @@ class DetectionTest {
     @Test
     void withoutControllersOnlyAnIsolatedLeaderStopsServing(@TempDir Path root) throws Exception {
         try (BrokerCluster cluster = new BrokerCluster(
-                root,
-                1,
-                3,
-                SESSION_MS,
-                Map.of("broker.session.timeout.ms", "" + SESSION_MS, "replica.fetch.wait.max.ms", "100"))) {
+                root, 1, 3, Map.of("broker.session.timeout.ms", "" + SESSION_MS, "replica.fetch.wait.max.ms", "100"))) {
             createTopic(cluster);
             PartitionState state = cluster.awaitIsr(TOPIC, 0, 3);
             for (QuorumServer controller : cluster.quorum().servers()) {
@@ -129,7 +124,6 @@ class DetectionTest {
     private static void await(String what, java.util.concurrent.Callable<Boolean> condition) {
         Awaitility.await(what)
                 .pollInSameThread()
-                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .atMost(BrokerCluster.PATIENCE)
                 .until(condition);

@@ -153,7 +153,7 @@ class EveryRequestTest {
                 "offsets.topic.replication.factor", "1",
                 "group.initial.rebalance.delay.ms", "0",
                 "auto.create.topics.enable", "false");
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 2_000, config)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, config)) {
             port = cluster.image().broker(1).endpoints().get(0).port();
             GroupClients.createTopic(cluster, "sample", 2, 1);
             awaitCoordinator();
@@ -192,7 +192,7 @@ class EveryRequestTest {
 
     @Test
     void unsupportedVersionIsRefused() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 2_000, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of())) {
             port = cluster.image().broker(1).endpoints().get(0).port();
             for (ApiVersionsResponseData.ApiVersion offered : offered()) {
                 ApiKeys key = ApiKeys.forId(offered.apiKey());

@@ -23,7 +23,7 @@ class FailedLoadTest {
 
     @Test
     void failedLoadsAreReportedAndRetried(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 5_000, Map.of());
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of());
                 Admin admin = GroupClients.admin(cluster)) {
             for (String topic : TOPICS) {
                 admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1)))

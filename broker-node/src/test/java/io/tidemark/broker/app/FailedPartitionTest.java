@@ -27,12 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class FailedPartitionTest {
     private static final String TOPIC = "orders";
-    private static final Map<String, String> SETTINGS =
-            Map.of("broker.session.timeout.ms", "1000", "broker.heartbeat.interval.ms", "200");
 
     @Test
     void failedLeaderReplicaIsReplacedByAnotherBroker(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 3, 3, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 3, Map.of())) {
             PartitionState before = created(cluster);
             write(cluster);
 
@@ -55,7 +53,7 @@ class FailedPartitionTest {
     /** A record that no replica can store would cause this. */
     @Test
     void lastReplicaKeepsItsRoleIfAllFailInTheSameWay(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             int first = created(cluster).leader();
             cluster.failReplica(first, TOPIC, 0);
             int second = cluster.awaitIsr(TOPIC, 0, 2).leader();

@@ -36,8 +36,7 @@ class FailoverTest {
 
     @Test
     void acknowledgedRecordsSurviveTheLeader(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster =
-                new BrokerCluster(root, 3, 3, 1_000, Map.of("broker.session.timeout.ms", "1000"))) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 3, Map.of())) {
             createTopic(cluster, 3, 2);
             cluster.awaitIsr(TOPIC, 0, 3);
             Map<Long, String> acked = new HashMap<>();
@@ -69,8 +68,7 @@ class FailoverTest {
 
     @Test
     void allRecordsSurviveACleanShutdownOfAllBrokers(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster =
-                new BrokerCluster(root, 1, 3, 1_000, Map.of("broker.session.timeout.ms", "1000"))) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             createTopic(cluster, 3, 2);
             cluster.awaitIsr(TOPIC, 0, 3);
             Map<Long, String> acked = new HashMap<>();

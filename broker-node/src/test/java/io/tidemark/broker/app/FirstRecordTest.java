@@ -24,7 +24,7 @@ class FirstRecordTest {
     void isAcknowledgedBeforeAWaitingFetchExpires(@TempDir Path root) throws Exception {
         // If the news waited for that fetch, the acknowledgement would come after the producer's timeout.
         Map<String, String> settings = Map.of("replica.fetch.wait.max.ms", "25000", "replica.lag.time.max.ms", "60000");
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 5_000, settings)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, settings)) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
                 admin.createTopics(List.of(new NewTopic("first", 4, (short) 3)))
                         .all()

@@ -43,7 +43,6 @@ class GroupTest {
     private static final String OFFSETS = "__consumer_offsets";
     private static final int PARTITIONS = 6;
     private static final Map<String, String> CONFIG = Map.of(
-            "broker.session.timeout.ms", "1000",
             "offsets.topic.num.partitions", "4",
             "group.initial.rebalance.delay.ms", "0",
             "group.consumer.min.heartbeat.interval.ms", "200",
@@ -52,7 +51,7 @@ class GroupTest {
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     void aGroupSharesItsPartitionsAndOutlivesItsCoordinator(String protocol, @TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, CONFIG)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, CONFIG)) {
             GroupClients.createTopic(cluster, TOPIC, PARTITIONS, 3);
             GroupClients.produce(cluster, TOPIC, PARTITIONS, 0, 60);
             List<Member> members = new ArrayList<>();
@@ -85,7 +84,7 @@ class GroupTest {
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     void committedOffsetsOutliveAllBrokers(String protocol, @TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, CONFIG)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, CONFIG)) {
             GroupClients.createTopic(cluster, TOPIC, PARTITIONS, 3);
             GroupClients.produce(cluster, TOPIC, PARTITIONS, 0, 60);
             try (Member member = new Member(cluster, protocol, "g", TOPIC, "earliest")) {
@@ -117,7 +116,7 @@ class GroupTest {
     @Test
     void offsetsTopicMayBeCreatedAgainWithMorePartitions(@TempDir Path root) throws Exception {
         Map<TopicPartition, OffsetAndMetadata> offsets = Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(5));
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 1_000, single())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, single())) {
             GroupClients.createTopic(cluster, TOPIC, 1, 1);
             try (Admin admin = GroupClients.admin(cluster)) {
                 admin.alterConsumerGroupOffsets("g", offsets).all().get();
@@ -139,7 +138,7 @@ class GroupTest {
 
     @Test
     void groupsAreListedDescribedAndDeleted(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 1_000, single());
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, single());
                 Admin admin = GroupClients.admin(cluster)) {
             assertThat(admin.listGroups().all().get()).isEmpty();
             assertThat(cluster.image().topic(OFFSETS)).isNull();
@@ -187,7 +186,7 @@ class GroupTest {
     /** The coordinator gives up the offsets of a topic that is deleted, also while other groups go on. */
     @Test
     void offsetsOfADeletedTopicGoWithIt(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 1_000, single());
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, single());
                 Admin admin = GroupClients.admin(cluster)) {
             GroupClients.createTopic(cluster, TOPIC, 1, 1);
             GroupClients.createTopic(cluster, "other", 1, 1);
@@ -213,7 +212,7 @@ class GroupTest {
     void aNewTopicInheritsNoOffsetsOfADeletedOne(@TempDir Path root) throws Exception {
         Map<String, String> config = single();
         config.put("offsets.topic.num.partitions", "1");
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, 1_000, config)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, config)) {
             TopicPartition anew = new TopicPartition(TOPIC, 0);
             TopicPartition gone = new TopicPartition("gone", 0);
             TopicPartition kept = new TopicPartition("kept", 0);
@@ -250,7 +249,7 @@ class GroupTest {
         Map<String, String> config = single();
         config.put("offsets.topic.num.partitions", "1");
         config.put("offsets.topic.replication.factor", "2");
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, 1_000, config)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, config)) {
             GroupClients.createTopic(cluster, TOPIC, 1, 2);
             TopicPartition partition = new TopicPartition(TOPIC, 0);
             try (Admin admin = GroupClients.admin(cluster)) {
@@ -278,7 +277,7 @@ class GroupTest {
 
     @Test
     void clientsDoNotWriteToTheOffsets(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 1_000, single());
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, single());
                 Admin admin = GroupClients.admin(cluster)) {
             GroupClients.createTopic(cluster, TOPIC, 1, 1);
             TopicPartition partition = new TopicPartition(TOPIC, 0);

@@ -63,7 +63,7 @@ class GroupVersionsTest {
                 "offsets.topic.num.partitions", "2",
                 "offsets.topic.replication.factor", "1",
                 "group.initial.rebalance.delay.ms", "0");
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 2_000, config)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, config)) {
             GroupClients.createTopic(cluster, TOPIC, 1, 1);
             TopicState topic = cluster.image().topic(TOPIC);
             Uuid id = new Uuid(topic.id().high(), topic.id().low());

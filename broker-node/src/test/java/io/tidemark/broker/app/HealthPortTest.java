@@ -27,9 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class HealthPortTest {
     /** Longer than any delay on a busy machine. A killed broker is detected without waiting for its session. */
-    private static final long SESSION_MS = 6_000;
-
     private static final String TOPIC = "orders";
+
     private static final String UNDER_REPLICATED = "kafka_server_replicamanager_underreplicatedpartitions";
     private static final String SHRINKS = "kafka_server_replicamanager_isrshrinks_total";
     private static final String PARTITION = "{topic=\"" + TOPIC + "\",partition=\"0\"}";
@@ -194,8 +193,7 @@ class HealthPortTest {
     }
 
     private static BrokerCluster cluster(Path root) throws Exception {
-        BrokerCluster cluster =
-                new BrokerCluster(root, 1, 3, SESSION_MS, Map.of("broker.session.timeout.ms", "" + SESSION_MS));
+        BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of());
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3).configs(Map.of("min.insync.replicas", "2"))))
                     .all()

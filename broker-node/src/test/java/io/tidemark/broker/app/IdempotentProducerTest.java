@@ -54,8 +54,7 @@ class IdempotentProducerTest {
 
     private void start(int brokers, int minIsr, Map<String, String> extra) throws Exception {
         Map<String, String> config = new HashMap<>(extra);
-        config.put("broker.session.timeout.ms", "1000");
-        cluster = new BrokerCluster(root, brokers == 1 ? 1 : 3, brokers, 1_000, config);
+        cluster = new BrokerCluster(root, brokers == 1 ? 1 : 3, brokers, config);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             NewTopic topic = new NewTopic(TOPIC, 1, (short) brokers)
                     .configs(Map.of("min.insync.replicas", String.valueOf(minIsr)));

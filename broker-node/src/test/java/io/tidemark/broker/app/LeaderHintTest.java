@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LeaderHintTest {
     @Test
     void followerNamesTheLeaderToProducersThatCanReadIt(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, 5_000, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, Map.of())) {
             GroupClients.createTopic(cluster, "t", 1, 2);
             PartitionState state = cluster.awaitIsr("t", 0, 2);
             Endpoint leader = cluster.image().broker(state.leader()).interBrokerEndpoint();

@@ -17,7 +17,7 @@ class LongTopicTest {
 
     @Test
     void runningAndRestartedBrokersDeleteATopicOfTheLongestName(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, 5_000, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, Map.of())) {
             GroupClients.createTopic(cluster, TOPIC, 1, 2);
             GroupClients.produce(cluster, TOPIC, 1, 0, 1);
             cluster.stop(2);

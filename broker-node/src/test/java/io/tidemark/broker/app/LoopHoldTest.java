@@ -64,7 +64,7 @@ class LoopHoldTest {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        cluster = new BrokerCluster(root, 1, 1, 30_000, Map.of("num.network.threads", "1"));
+        cluster = new BrokerCluster(root, 1, 1, Map.of("num.network.threads", "1"));
         GroupClients.createTopic(cluster, TOPIC, 1, 1);
         GroupClients.produce(cluster, TOPIC, 1, 0, 1);
         port = Integer.parseInt(cluster.bootstrap().replaceAll(".*:", ""));

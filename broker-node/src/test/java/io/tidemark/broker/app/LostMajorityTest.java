@@ -34,7 +34,7 @@ class LostMajorityTest {
 
     @Test
     void brokersThatWereToldNoMoreThanTheImageGoOnAndComeBack() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 3, 3, 2_000, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 3, Map.of())) {
             GroupClients.createTopic(cluster, "orders", 1, 3);
             GroupClients.produce(cluster, "orders", 1, 0, 10);
             cluster.stop(3);
@@ -76,7 +76,7 @@ class LostMajorityTest {
     /** As by a wrong directory mounted on the controllers' machines. */
     @Test
     void aRunningBrokerEndsWhenItsControllersBelongToAnotherCluster() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 3, 1, 2_000, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 1, Map.of())) {
             GroupClients.createTopic(cluster, "kept", 1, 1);
             cluster.quorum().beginOtherCluster();
             Awaitility.await("the broker gives up")
@@ -92,7 +92,7 @@ class LostMajorityTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void controllersThatBeginWithNothingMakeNoBrokerDeleteItsData(boolean grown) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 3, 2, 2_000, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 2, Map.of())) {
             for (int i = 0; i < 10; i++) {
                 GroupClients.createTopic(cluster, "kept" + i, 1, 2);
             }
@@ -126,7 +126,7 @@ class LostMajorityTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void controllersThatWereRestoredFromABackupMakeNoBrokerDeleteNewerTopics(boolean grown) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 3, 2, 2_000, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 2, Map.of())) {
             GroupClients.createTopic(cluster, "older", 1, 2);
             Runnable restore = cluster.quorum().backup(root.resolve("backup"));
             GroupClients.createTopic(cluster, "newer", 1, 2);
@@ -165,7 +165,7 @@ class LostMajorityTest {
     /** Entries arrive while the answer is under way, and another controller may know less for a moment. */
     @Test
     void aBrokerThatIsToldMoreWhileItComparesGoesOn() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 3, 1, 2_000, Map.of());
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 1, Map.of());
                 HarnessClient client = new HarnessClient(cluster.quorum());
                 QuorumAdmin admin = cluster.quorum().admin()) {
             QuorumCommand entry = new QuorumCommand.AllocateProducerIds(
@@ -184,7 +184,7 @@ class LostMajorityTest {
     /** An operator may let it in all the same; or the controllers have purged the entry that would tell. */
     @Test
     void logsOfTopicsThatNobodyKnowsAreSetAsideIfTheHistoryCannotBeCompared() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 2_000, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of())) {
             Runnable restore = cluster.quorum().backup(root.resolve("backup"));
             GroupClients.createTopic(cluster, "newer", 1, 1);
             Awaitility.await("it has a log")
@@ -212,7 +212,7 @@ class LostMajorityTest {
 
     @Test
     void aBrokerThatWasToldMoreThanTheImageIsKeptOutAndToldWhy() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 3, 2, 2_000, Map.of())) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 2, Map.of())) {
             Path image = saved(cluster);
             long index = KeyframeFile.parse(image).orElseThrow().index();
             GroupClients.createTopic(cluster, "lost", 1, 2);

@@ -47,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 class PrometheusAlertsTest {
     private static final String SHIPPED = "prometheus-alerts.yml";
     private static final String CUSTOMARY = "customary-alerts.yml";
-    private static final long SESSION_MS = 6_000;
     private static final String ORDERS = "orders";
     private static final String PACKED = "packed";
     /** The topic has a single replica, on broker 3. */
@@ -69,9 +68,9 @@ class PrometheusAlertsTest {
         List<Integer> ports = FreePorts.next(3);
         cluster = new BrokerCluster(
                 root,
-                QuorumHarness.withCoreAndClock(root, 3, SESSION_MS, clock),
+                QuorumHarness.withCoreAndClock(root, 3, clock),
                 3,
-                Map.of("broker.session.timeout.ms", "" + SESSION_MS, "num.network.threads", "1"),
+                Map.of("num.network.threads", "1"),
                 id -> Map.of("health.port", ports.get(id - 1).toString()));
         List<Integer> targets = new ArrayList<>(ports);
         for (QuorumServer server : cluster.quorum().servers()) {

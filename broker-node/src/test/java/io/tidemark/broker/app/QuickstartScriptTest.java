@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a newcomer's first commands: those of the README's first screen, and two recipes of the manual. */
-@Tag("cluster")
+@Tag("long")
 class QuickstartScriptTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 

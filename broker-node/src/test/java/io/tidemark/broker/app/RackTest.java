@@ -33,7 +33,6 @@ class RackTest {
                 root,
                 1,
                 3,
-                3_000,
                 Map.of("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"),
                 id -> Map.of("broker.rack", "rack-" + id))) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
@@ -73,12 +72,7 @@ class RackTest {
                 root,
                 1,
                 3,
-                1_000,
-                Map.of(
-                        "replica.selector.class",
-                        "org.apache.kafka.common.replica.RackAwareReplicaSelector",
-                        "broker.session.timeout.ms",
-                        "1000"),
+                Map.of("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"),
                 id -> Map.of("broker.rack", "rack-" + id))) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
                 admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3)))

@@ -49,8 +49,8 @@ class RandomFaultsTest {
         Random random = new Random(TestSeed.of("RandomFaultsTest"));
         String seed = TestSeed.option();
         List<String> course = new ArrayList<>();
-        Map<String, String> settings = Map.of("broker.session.timeout.ms", "1000", "num.network.threads", "2");
-        try (BrokerCluster cluster = new BrokerCluster(root, 3, 3, 1_000, settings)) {
+        Map<String, String> settings = Map.of("num.network.threads", "2");
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 3, settings)) {
             createTopic(cluster);
             awaitAllInSync(cluster);
             AtomicBoolean stop = new AtomicBoolean();

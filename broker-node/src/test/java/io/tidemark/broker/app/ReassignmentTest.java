@@ -38,7 +38,7 @@ class ReassignmentTest {
 
     @Test
     void partitionMovesWithEveryRecord(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 4, 2_000, Map.of("log.durability", "fsync"));
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 4, Map.of("log.durability", "fsync"));
                 Admin admin = GroupClients.admin(cluster)) {
             admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2, 3)))))
                     .all()

@@ -21,7 +21,7 @@ class RetentionAfterStartTest {
     @Test
     void expiredSegmentsAreDeletedSoonAfterAStart(@TempDir Path root) throws Exception {
         Map<String, String> settings = Map.of("log.segment.bytes", "1048576", "log.retention.bytes", "1048576");
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 1_000, settings)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, settings)) {
             GroupClients.createTopic(cluster, PARTITION.topic(), 1, 1);
             write(cluster);
             cluster.stop(1);

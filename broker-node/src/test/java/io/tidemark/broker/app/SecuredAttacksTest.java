@@ -13,7 +13,6 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -100,7 +99,7 @@ class SecuredAttacksTest {
         keys.put("advertised.listeners", "OUTER://127.0.0.1:0");
         keys.put("listener.security.protocol.map", "OUTER:SASL_SSL");
         keys.put("inter.broker.listener.name", "OUTER");
-        return new BrokerCluster(root, 1, 1, 30_000, keys);
+        return new BrokerCluster(root, 1, 1, keys);
     }
 
     private static int port(BrokerCluster cluster) {
@@ -138,7 +137,7 @@ class SecuredAttacksTest {
                 attackers.get(i).send(first);
                 if (i % 250 == 0) {
                     listener.seen(good);
-                    await().pollDelay(Duration.ZERO).until(() -> listener.server.connectionCount() < 1_500);
+                    await().until(() -> listener.server.connectionCount() < 1_500);
                 }
             }
             try (RawClient late = loggedIn(tls ? files.connect(listener.port, null) : new RawClient(listener.port))) {

@@ -66,7 +66,7 @@ class SecuredReplicationTest {
         keys.put("advertised.listeners", "INNER://localhost:0");
         keys.put("listener.security.protocol.map", "INNER:" + protocol);
         keys.put("inter.broker.listener.name", "INNER");
-        return new BrokerCluster(root, 1, 2, 10_000, keys, own);
+        return new BrokerCluster(root, 1, 2, keys, own);
     }
 
     private static Map<String, Object> client(BrokerCluster cluster, String protocol, Map<String, String> keys) {

@@ -142,7 +142,6 @@ class SixHostsTest {
                 workload: {producers: [{name: steady, acks: all, rate: 50}]}
                 steps: [{at: 0s, do: kill, node: [rack r1, host 10.99.0.3], for: 1s}]
                 length: 1s
-                expect: {unexplained: any}
                 """);
         long before = process(1);
 

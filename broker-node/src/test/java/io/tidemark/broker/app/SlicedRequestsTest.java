@@ -36,7 +36,7 @@ class SlicedRequestsTest {
 
     @Test
     void batchesKeepTheirOrderOnTheLeaderAndItsFollower(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, 30_000, Map.of("num.network.threads", "2"))) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, Map.of("num.network.threads", "2"))) {
             Map<Integer, List<Integer>> replicas = new HashMap<>();
             IntStream.range(0, PARTITIONS).forEach(partition -> replicas.put(partition, List.of(1, 2)));
             try (Admin admin = GroupClients.admin(cluster)) {

@@ -23,7 +23,7 @@ class StopWithoutControllersTest {
     @Timeout(value = MAX_WAIT_MS / 4, unit = TimeUnit.MILLISECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shutdownDoesNotWaitForStoppedControllers() throws Exception {
         Map<String, String> patient = Map.of("controlled.shutdown.max.wait.ms", String.valueOf(MAX_WAIT_MS));
-        try (BrokerCluster cluster = new BrokerCluster(root, 3, 2, 2_000, patient)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 2, patient)) {
             GroupClients.createTopic(cluster, "t", 2, 2);
             cluster.stop(1);
             Awaitility.await("the controllers gave it leave")

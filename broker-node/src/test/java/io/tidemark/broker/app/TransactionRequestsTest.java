@@ -61,7 +61,7 @@ class TransactionRequestsTest {
 
     @BeforeAll
     void start(@TempDir Path root) throws Exception {
-        cluster = new BrokerCluster(root, 1, 2, 5_000, Map.of("broker.session.timeout.ms", "5000"));
+        cluster = new BrokerCluster(root, 1, 2, Map.of());
         try (TransactionClients clients = new TransactionClients(cluster)) {
             clients.create(new NewTopic("__transaction_state", Map.of(0, List.of(1))));
             clients.create(new NewTopic(TOPIC, Map.of(0, List.of(2))));

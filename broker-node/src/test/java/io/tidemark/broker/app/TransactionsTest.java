@@ -100,9 +100,7 @@ class TransactionsTest {
                     root,
                     1,
                     3,
-                    3_000,
                     Map.of(
-                            "broker.session.timeout.ms", "3000",
                             "num.network.threads", "2",
                             "offsets.topic.num.partitions", "1",
                             "transaction.state.log.num.partitions", "3",

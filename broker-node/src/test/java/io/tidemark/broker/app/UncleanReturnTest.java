@@ -51,17 +51,14 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Brokers that come back with logs that recovery had to cut, before a real quorum: nothing acknowledged is lost as long as
  * one log has it, and nobody has to be asked (B1).
  */
-@Tag("cluster")
+@Tag("long")
 class UncleanReturnTest {
     private static final String TOPIC = "orders";
-    private static final Map<String, String> SETTINGS =
-            Map.of("broker.session.timeout.ms", "1000", "broker.heartbeat.interval.ms", "200");
-
     private final Map<Long, String> acked = new HashMap<>();
 
     @Test
     void isrToOneThenLeaderLost(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             createTopic(cluster, 3, 2);
             PartitionState first = cluster.awaitIsr(TOPIC, 0, 3);
             write(cluster, 100);
@@ -102,7 +99,7 @@ class UncleanReturnTest {
 
     @Test
     void whoLacksWhatWasExposedIsNotElected(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             createTopic(cluster, 2, 2);
             PartitionState first = cluster.awaitIsr(TOPIC, 0, 2);
             write(cluster, 50);
@@ -153,7 +150,7 @@ class UncleanReturnTest {
     })
     void whoHasLostDataIsNotElectedBeforeSoundReplicas(Damage damage, boolean orderly, int minIsr, @TempDir Path root)
             throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             createTopic(cluster, 3, minIsr);
             write(cluster, 50);
             int last = cluster.awaitIsr(TOPIC, 0, 3).leader();
@@ -195,7 +192,7 @@ class UncleanReturnTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void snapshotOfARunningBrokerGivesWayToTheLongerLog(int minIsr, @TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             createTopic(cluster, 3, minIsr);
             int restored = cluster.awaitIsr(TOPIC, 0, 3).leader();
             List<Integer> others = leadsAloneFromASnapshot(cluster, restored, root.resolve("copy"));
@@ -213,9 +210,9 @@ class UncleanReturnTest {
     @Test
     void coordinatorsOnASnapshotAnswerNothingBeforeTheLogsAreCompared(@TempDir Path root) throws Exception {
         List<String> internal = List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME);
-        Map<String, String> settings = new HashMap<>(SETTINGS);
+        Map<String, String> settings = new HashMap<>();
         settings.putAll(Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, settings)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, settings)) {
             createTopic(cluster, 3, 2);
             commitAndFence(cluster, 5);
             internal.forEach(topic -> cluster.awaitIsr(topic, 0, 3));
@@ -287,7 +284,7 @@ class UncleanReturnTest {
     @ValueSource(ints = {0, 1})
     void recordsThatComeTooLateAreSetAsideAndReportedUntilTheyAreRemoved(int replica, @TempDir Path root)
             throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             createTopic(cluster, 3, 2);
             PartitionState first = cluster.awaitIsr(TOPIC, 0, 3);
             int restored = first.replicas().get(replica);
@@ -416,7 +413,7 @@ class UncleanReturnTest {
 
     @Test
     void allDownUnclean(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             createTopic(cluster, 3, 2);
             cluster.awaitIsr(TOPIC, 0, 3);
             write(cluster, 100);
@@ -439,7 +436,7 @@ class UncleanReturnTest {
 
     @Test
     void theOnlyReplicaComesBackWhateverHappenedToIt(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of())) {
             createTopic(cluster, 1, 1);
             cluster.awaitIsr(TOPIC, 0, 1);
             write(cluster, 20);
@@ -467,7 +464,7 @@ class UncleanReturnTest {
     /** After a restart of the machine, the only replica of each topic comes back with a torn end. */
     @Test
     void topicThatSyncsEachRecordHasLostNothingAfterALossOfPower(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of())) {
             createTopic(cluster, 1, 1);
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
                 admin.createTopics(List.of(new NewTopic("synced", 1, (short) 1).configs(Map.of("flush.messages", "1"))))
@@ -491,7 +488,7 @@ class UncleanReturnTest {
 
     @Test
     void s33_aLeaderWhoseDirectoryFailsEndsAndAnotherLeads(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 1_000, SETTINGS)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             createTopic(cluster, 3, 2);
             int leader = cluster.awaitIsr(TOPIC, 0, 3).leader();
             write(cluster, 20);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The last release sets up a secured cluster with its own scripts. The cluster is upgraded machine by machine, goes back,
  * and is upgraded for good. Meanwhile clients write records, a compacted topic and transactions, and users change.
  */
-@Tag("machine")
+@Tag("long")
 class UpgradeTest {
     private static final int LEVEL_OF_THE_RELEASE = 3;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WarmUpTest {
     @Test
     void restartedBrokerReplicatesOutsideTheIsrUntilItIsNeeded(@TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, 5_000, Map.of("broker.warm.up.max.ms", "30000"))) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of("broker.warm.up.max.ms", "30000"))) {
             GroupClients.createTopic(cluster, "t", 1, 3);
             AckLedger ledger = new AckLedger();
             SteadyWriter writer = new SteadyWriter(

@@ -3,7 +3,6 @@ package io.tidemark.broker.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.quorum.ratis.QuorumHarness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,16 +79,7 @@ class RealClientsTest {
     @BeforeAll
     static void start() {
         cluster = new BrokerCluster(
-                root,
-                QuorumHarness.withCore(root, 3, 2_000),
-                3,
-                Map.of(
-                        "broker.session.timeout.ms",
-                        "2000",
-                        "auto.create.topics.enable",
-                        "false",
-                        "log.cleaner.backoff.ms",
-                        "200"));
+                root, 3, 3, Map.of("auto.create.topics.enable", "false", "log.cleaner.backoff.ms", "200"));
     }
 
     @AfterAll

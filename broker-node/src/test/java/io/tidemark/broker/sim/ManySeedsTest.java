@@ -9,13 +9,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The fixed set of seeds, which takes minutes; scripts/dev/sim.sh runs more of them. */
+/** Fixed seeds for each feature, which take minutes; scripts/dev/sim.sh runs more of them. */
 @Tag("cluster")
 @Tag("simulation")
 class ManySeedsTest {
-    private static final int SEEDS_A_BLOCK = 25;
+    static final int SEEDS_A_BLOCK = 25;
 
     private static ErrorLog errors;
 
@@ -27,16 +26,6 @@ class ManySeedsTest {
     @AfterAll
     static void stopListening() {
         errors.close();
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {1, 1_001, 2_001, 3_001})
-    void clustersKeepTheirPromises(long first) {
-        long deleted = 0;
-        for (long seed = first; seed < first + SEEDS_A_BLOCK; seed++) {
-            deleted += SimulationTest.keepsItsPromises(errors, seed).deletedPartitions();
-        }
-        assertThat(deleted).as("topics come and go").isPositive();
     }
 
     @Test

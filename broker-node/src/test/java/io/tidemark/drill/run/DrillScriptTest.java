@@ -88,7 +88,6 @@ class DrillScriptTest {
                 promise: Each result is read once.
                 cluster:
                   controllers: 1
-                  settings: {broker: {transaction.state.log.num.partitions: 1}}
                   topics: [{name: orders}, {name: receipts, assignment: [[3]], configs: {min.insync.replicas: 1}}]
                 workload:
                   producers: [{name: steady, acks: all, rate: 50}]
@@ -105,7 +104,7 @@ class DrillScriptTest {
                   - {at: 0s, do: crash-processor, processor: billing}
                   - {at: 0s, do: await, until: commits}
                 length: 1s
-                expect: {committed: {least: 6}, aborted: {least: 2}, unexplained: any}
+                expect: {committed: {least: 6}, aborted: {least: 2}}
                 """);
 
         Result result = drill("run", file.toString(), "--data", directory.toString(), "--report", directory.toString());
@@ -130,7 +129,6 @@ class DrillScriptTest {
                 length: 1s
                 expect:
                   take-overs: {least: 1}
-                  unexplained: any
                   orders-0: {unavailable-ms: {least: 6000}}
                 """);
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that all faults are undone, whatever state the nodes are in. Processes that do nothing stand for nodes. */
-@Tag("cluster")
+@Tag("long")
 class FaultInjectorTest {
     /** The command start N fails while the file broken-N exists, and takes long while the file slow exists. */
     private static final String SCRIPT = """

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** B5 with real controllers and real sockets: who is fenced, and why, as the metadata log tells it. */
-@Tag("cluster")
+@Tag("long")
 class FailureDetectionTest {
     /** So long that whoever is fenced within a test was not fenced by it. */
     private static final long NEVER_MS = 3_600_000;

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a real quorum survives: entries that never were, restarts, purged logs, killed leaders. */
-@Tag("cluster")
+@Tag("long")
 class QuorumFaultTest {
     private static final QuorumCommand ALLOCATE = new QuorumCommand.AllocateProducerIds(1, 1);
 

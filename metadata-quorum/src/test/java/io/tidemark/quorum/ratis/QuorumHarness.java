@@ -55,6 +55,9 @@ public final class QuorumHarness implements AutoCloseable {
     private static final int FIRST_ID = 101;
     public static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    /** The shipped default of broker.session.timeout.ms. */
+    public static final long SESSION_MS = 2_500;
+
     /** The shipped defaults of quorum.election.timeout.min.ms and .max.ms. */
     private static final int ELECTION_MIN_MS = 300;
 
@@ -85,9 +88,9 @@ public final class QuorumHarness implements AutoCloseable {
         return new QuorumHarness(root, controllers, core(sessionMs));
     }
 
-    /** Does the same as {@link #withCore}, with that clock. */
-    public static QuorumHarness withCoreAndClock(Path root, int controllers, long sessionMs, NodeClock clock) {
-        return new QuorumHarness(root, controllers, core(sessionMs), RPC, clock, UnaryOperator.identity());
+    /** Does the same as {@link #withCore}, with the default session timeout and that clock. */
+    public static QuorumHarness withCoreAndClock(Path root, int controllers, NodeClock clock) {
+        return new QuorumHarness(root, controllers, core(SESSION_MS), RPC, clock, UnaryOperator.identity());
     }
 
     /**
@@ -130,14 +133,6 @@ public final class QuorumHarness implements AutoCloseable {
     private static Function<String, DecisionMaker> core(long sessionMs) {
         return clusterId ->
                 new CoreDecisions(new ControllerSettings(clusterId, 1, 1), sessionMs, Math.min(250, sessionMs / 4));
-    }
-
-    /**
-     * Does the same as {@link #withCore}, but followers wait for seconds before they replace a leader: for tests that
-     * keep the machine busy.
-     */
-    public static QuorumHarness withCoreAndPatience(Path root, int controllers, long sessionMs) {
-        return new QuorumHarness(root, controllers, core(sessionMs), RPC, NodeClock.SYSTEM, patience(9_000));
     }
 
     /** Settings with which followers replace a leader only after it has been silent for that long, milliseconds. */
@@ -507,10 +502,7 @@ public final class QuorumHarness implements AutoCloseable {
 
     /** Looks at once: most of these conditions are already true, and tests ask for them all the time. */
     private static ConditionFactory promptly(String condition) {
-        return Awaitility.await(condition)
-                .atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(50));
+        return Awaitility.await(condition).atMost(PATIENCE).pollInterval(Duration.ofMillis(50));
     }
 
     private static List<QuorumVoter> freeVoters(int firstId, int count) {

@@ -31,8 +31,8 @@ class QuorumTest {
     private static final QuorumCommand ALLOCATE = new QuorumCommand.AllocateProducerIds(1, 1);
 
     /**
-     * Ratis sends no heartbeat during a decision, and encoding 5 MB can take as long as the 150 ms that the harness's
-     * followers wait. With these settings the term changes only if the leader resigns.
+     * Ratis sends no heartbeat during a decision, and encoding 5 MB can take as long as the followers
+     * wait. With these settings the term changes only if the leader resigns.
      */
     private static final UnaryOperator<QuorumSettings> ONLY_A_RESIGNATION_ELECTS = QuorumHarness.patience(9_000);
 

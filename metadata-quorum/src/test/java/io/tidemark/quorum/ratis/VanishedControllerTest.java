@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A controller's machine vanishes without closing its connections, and the controller returns on another one. */
-@Tag("cluster")
+@Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
 class VanishedControllerTest {
     @TempDir

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The status tool against a real quorum. */
-@Tag("cluster")
+@Tag("long")
 class StatusMainTest {
     @TempDir
     private Path folder;

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The link against a real quorum, also while controllers die. */
-@Tag("cluster")
+@Tag("long")
 class QuorumLinkTest {
     private static final QuorumCommand ALLOCATE = new QuorumCommand.AllocateProducerIds(1, 1);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
