@@ -26,6 +26,9 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /** Runs a file of steps with one build, checks their statuses and collects what they answer. session.txt explains steps. */
 final class Steps implements AutoCloseable {
+    /** A client for each request would leave its connection open, and a health port accepts only 64. */
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
     /** A node publishes its MBeans every five seconds. */
     private static final Duration BEANS_APPEAR = Duration.ofSeconds(30);
 
@@ -110,8 +113,8 @@ final class Steps implements AutoCloseable {
 
     private Offer get(Step step, int node, String path) throws IOException, InterruptedException {
         URI page = URI.create("http://127.0.0.1:" + (ports.get(node) + HealthConfig.DISTANCE) + path);
-        HttpResponse<String> response = HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(page).timeout(BEANS_APPEAR).build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = HTTP.send(
+                HttpRequest.newBuilder(page).timeout(BEANS_APPEAR).build(), HttpResponse.BodyHandlers.ofString());
         assertThat(response.statusCode())
                 .as("status of %s%n%s", step.command(), response.body())
                 .isEqualTo(step.status());

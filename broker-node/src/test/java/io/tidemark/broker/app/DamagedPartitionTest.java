@@ -41,6 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The disk of a broker has changed the content of a segment, and reads it without an error (R6.40, R6.41). */
 @Tag("cluster")
 class DamagedPartitionTest {
+    /** A client for each request would leave its connection open, and a health port accepts only 64. */
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
     private static final String TOPIC = "orders";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
     private static final int RECORDS = 10;
@@ -307,8 +310,7 @@ class DamagedPartitionTest {
 
     private static String page(BrokerCluster cluster, int broker, String path) throws Exception {
         URI page = URI.create("http://127.0.0.1:" + cluster.healthPort(broker) + path);
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
+        return HTTP.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
     }
 }

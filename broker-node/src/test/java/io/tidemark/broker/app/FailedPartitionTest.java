@@ -26,6 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 class FailedPartitionTest {
+    /** A client for each request would leave its connection open, and a health port accepts only 64. */
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
     private static final String TOPIC = "orders";
 
     @Test
@@ -93,8 +96,7 @@ class FailedPartitionTest {
 
     private static String problems(BrokerCluster cluster, int broker) throws Exception {
         URI page = URI.create("http://127.0.0.1:" + cluster.healthPort(broker) + "/problems");
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
+        return HTTP.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
     }
 }
