@@ -141,12 +141,7 @@ final class ClusterMaker {
                         replicas,
                         "min.insync.replicas",
                         plan.layout().brokers().size() < 3 ? "1" : "2")));
-        settings.put(
-                "broker",
-                new LinkedHashMap<>(Map.of(
-                        "offsets.topic.num.partitions", "1",
-                        "offsets.topic.replication.factor", replicas,
-                        "group.initial.rebalance.delay.ms", "0")));
+        settings.put("broker", new LinkedHashMap<>(Map.of("offsets.topic.replication.factor", replicas)));
         settings.put("controller", new LinkedHashMap<>());
         plan.settings().forEach((role, own) -> settings.get(role).putAll(own));
         return settings;
