@@ -36,12 +36,19 @@ final class Recorder {
                 bash("cd \"$ROOT\"; find -L scripts -maxdepth 2 -name '*.sh' -perm -u+x | sort"));
         copyConfiguration();
         writeNews("mains.txt", mains());
-        // A release may have lost a call of an earlier one. The sources must pass those of all.
-        try (Steps steps = new Steps(new Build(build.root(), build.environment(), List.of(release)), work)) {
-            steps.run("calls.txt", new Offer());
-        }
+        recordCalls();
         try (Steps steps = new Steps(build, work)) {
             writeNews("session.txt", steps.run("session.txt", new Offer()));
+        }
+    }
+
+    private void recordCalls() throws Exception {
+        Files.writeString(
+                folder.resolve("figures.txt"),
+                bash("find \"$ROOT\" -path '*/bench/Figure.java' -exec sed -nE 's/^ +([A-Z0-9_]+)\\(.*/\\1/p' {} +"));
+        // A release may have lost a call of an earlier one. The sources must pass those of all.
+        try (Steps steps = new Steps(new Build(build.root(), build.environment(), List.of(release)), work)) {
+            writeNews("calls.txt", steps.run("calls.txt", new Offer()));
         }
     }
 

@@ -81,9 +81,7 @@ class ReleasedInterfacesTest {
 
     @Test
     void scriptsAcceptTheirCommandsFlagsAndInventories() throws Exception {
-        try (Steps steps = new Steps(thisBuild(), work)) {
-            steps.run("calls.txt", new Offer());
-        }
+        answersAsTheReleases("calls.txt");
         String calls = Files.readString(Build.RELEASED.resolve("calls.txt"));
         for (String release : releases()) {
             try (Stream<Path> files = Files.list(Build.RELEASED.resolve(release))) {
@@ -97,13 +95,17 @@ class ReleasedInterfacesTest {
 
     @Test
     void clusterAnswersWithItsStatusesFieldsRoutesMetricsAndKeys() throws Exception {
+        answersAsTheReleases("session.txt");
+    }
+
+    private void answersAsTheReleases(String fileOfSteps) throws Exception {
         Offer released = new Offer();
         for (String release : releases()) {
-            released.addAll(Offer.read(file(release, "session.txt")));
+            released.addAll(Offer.read(file(release, fileOfSteps)));
         }
         assertThat(released.lines()).isNotEmpty();
         try (Steps steps = new Steps(thisBuild(), work)) {
-            assertNothingIsLost(released, steps.run("session.txt", released));
+            assertNothingIsLost(released, steps.run(fileOfSteps, released));
         }
     }
 
