@@ -7,7 +7,6 @@ import com.google.common.primitives.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,18 +111,19 @@ class AdmissionTest {
     @Test
     void mostIdleConnectionsCloseWhenDescriptorsRunOut() throws Exception {
         int port = serve(limits(FOREVER, FOREVER, FOREVER, -1));
-        List<RawClient> silent = new ArrayList<>();
-        for (int i = 0; i < 6; i++) {
-            silent.add(connect(port));
-            isServed(silent.get(i));
-        }
+        // This client is silent longest, but it waits for a response and must stay.
         hold = true;
         RawClient waiting = connect(port);
         waiting.send(PING);
         await().until(() -> held.size() == 1);
         hold = false;
-        await().pollDelay(Duration.ofMillis(1_100)).until(() -> true);
+        List<RawClient> silent = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            silent.add(connect(port));
+            isServed(silent.get(i));
+        }
         server.room(6);
+        // A new client is served as soon as another connection has become idle and is closed.
         for (int i = 0; i < 10; i++) {
             isServed(connect(port));
         }
