@@ -121,14 +121,12 @@ final class AuthorizedCluster implements AutoCloseable {
         properties.put("authorizer.class.name", StandardAuthorizer.class.getName());
         properties.put("super.users", "User:" + ADMIN);
         properties.put("num.network.threads", "1");
-        properties.put("offsets.topic.num.partitions", "1");
+
         properties.put("offsets.topic.replication.factor", String.valueOf(replicas));
-        properties.put("transaction.state.log.num.partitions", "1");
+
         properties.put("transaction.state.log.replication.factor", String.valueOf(replicas));
         properties.put("transaction.state.log.min.isr", "1");
-        properties.put("group.initial.rebalance.delay.ms", "0");
-        properties.put("group.consumer.min.heartbeat.interval.ms", "100");
-        properties.put("group.consumer.heartbeat.interval.ms", "100");
+
         BrokerConfig config = BrokerConfig.from(new ConfigReader("broker", properties));
         Broker broker = new Broker(config, directory(config.directory(), id), config.rpc(), fatal::add);
         brokers.add(broker);

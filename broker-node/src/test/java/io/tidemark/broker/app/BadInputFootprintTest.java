@@ -138,7 +138,7 @@ class BadInputFootprintTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new BrokerCluster(root, 3, 3, Map.of("auto.create.topics.enable", "false"));
+        cluster = new BrokerCluster(root, 3, 3, Map.of());
         GroupClients.createTopic(cluster, SERVED, 1, 3);
         GroupClients.createTopic(cluster, VICTIM, 1, 3);
         brokerPorts = cluster.image().brokers().values().stream()

@@ -82,7 +82,7 @@ class ClusterBadInputTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new BrokerCluster(root, 3, 3, Map.of("auto.create.topics.enable", "false"));
+        cluster = new BrokerCluster(root, 3, 3, Map.of());
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             admin.createTopics(List.of(
                             new NewTopic(TOPIC, 1, (short) 3).configs(Map.of("min.insync.replicas", "3")),

@@ -175,19 +175,16 @@ class DamagedPartitionTest {
     @Test
     void coordinatorWaitsForTheRepairOfItsLog(@TempDir Path root) throws Exception {
         String offsets = "__consumer_offsets";
-        try (BrokerCluster cluster = new BrokerCluster(
-                        root,
-                        1,
-                        3,
-                        Map.of("offsets.topic.num.partitions", "1", "offsets.topic.replication.factor", "3"));
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of());
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             filled(cluster, 3);
             admin.alterConsumerGroupOffsets("readers", Map.of(PARTITION, new OffsetAndMetadata(7, "noted")))
                     .all()
                     .get();
-            PartitionState state = cluster.awaitIsr(offsets, 0, 3);
+            int index = GroupClients.offsetsPartition(cluster, "readers");
+            PartitionState state = cluster.awaitIsr(offsets, index, 3);
             int next = state.replicas().get(1);
-            Path file = cluster.directory(next).resolve(offsets + "-0/00000000000000000000.log");
+            Path file = cluster.directory(next).resolve(offsets + "-" + index + "/00000000000000000000.log");
             flip(file, "noted", 0);
 
             cluster.stop(state.leader());
@@ -198,7 +195,7 @@ class DamagedPartitionTest {
                             .get(PARTITION)
                             .metadata())
                     .isEqualTo("noted");
-            assertThat(cluster.partition(offsets, 0).leader()).isEqualTo(next);
+            assertThat(cluster.partition(offsets, index).leader()).isEqualTo(next);
         }
     }
 

@@ -148,11 +148,7 @@ class EveryRequestTest {
 
     @Test
     void everyRequestInEveryVersionGetsAResponse() throws Exception {
-        Map<String, String> config = Map.of(
-                "offsets.topic.num.partitions", "1",
-                "offsets.topic.replication.factor", "1",
-                "group.initial.rebalance.delay.ms", "0",
-                "auto.create.topics.enable", "false");
+        Map<String, String> config = Map.of("offsets.topic.replication.factor", "1");
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, config)) {
             port = cluster.image().broker(1).endpoints().get(0).port();
             GroupClients.createTopic(cluster, "sample", 2, 1);

@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.model.metadata.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,8 +19,10 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 
 /** Unmodified clients for tests of groups: running members, an admin client and a producer. */
 final class GroupClients {
@@ -38,6 +41,19 @@ final class GroupClients {
         for (int partition = 0; partition < partitions; partition++) {
             cluster.awaitIsr(topic, partition, replicas);
         }
+    }
+
+    /** The partition of __consumer_offsets that holds the group. */
+    static int offsetsPartition(BrokerCluster cluster, String group) {
+        return Utils.abs(group.hashCode())
+                % cluster.image()
+                        .topic(Topic.GROUP_METADATA_TOPIC_NAME)
+                        .partitions()
+                        .size();
+    }
+
+    static PartitionState coordinatorOf(BrokerCluster cluster, String group) {
+        return cluster.partition(Topic.GROUP_METADATA_TOPIC_NAME, offsetsPartition(cluster, group));
     }
 
     /** Writes the values {@code from} to {@code to} - 1, spread over the partitions in turn. */

@@ -1,11 +1,10 @@
 package io.tidemark.broker.app;
 
+import static io.tidemark.broker.app.GroupClients.coordinatorOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.app.GroupClients.Member;
-import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.TopicState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,6 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,16 +40,11 @@ class GroupTest {
     private static final String TOPIC = "orders";
     private static final String OFFSETS = "__consumer_offsets";
     private static final int PARTITIONS = 6;
-    private static final Map<String, String> CONFIG = Map.of(
-            "offsets.topic.num.partitions", "4",
-            "group.initial.rebalance.delay.ms", "0",
-            "group.consumer.min.heartbeat.interval.ms", "200",
-            "group.consumer.heartbeat.interval.ms", "200");
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     void aGroupSharesItsPartitionsAndOutlivesItsCoordinator(String protocol, @TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, CONFIG)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             GroupClients.createTopic(cluster, TOPIC, PARTITIONS, 3);
             GroupClients.produce(cluster, TOPIC, PARTITIONS, 0, 60);
             List<Member> members = new ArrayList<>();
@@ -84,7 +77,7 @@ class GroupTest {
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     void committedOffsetsOutliveAllBrokers(String protocol, @TempDir Path root) throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, CONFIG)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             GroupClients.createTopic(cluster, TOPIC, PARTITIONS, 3);
             GroupClients.produce(cluster, TOPIC, PARTITIONS, 0, 60);
             try (Member member = new Member(cluster, protocol, "g", TOPIC, "earliest")) {
@@ -121,7 +114,7 @@ class GroupTest {
             try (Admin admin = GroupClients.admin(cluster)) {
                 admin.alterConsumerGroupOffsets("g", offsets).all().get();
                 admin.deleteTopics(List.of(OFFSETS)).all().get();
-                GroupClients.createTopic(cluster, OFFSETS, 7, 1);
+                GroupClients.createTopic(cluster, OFFSETS, 70, 1);
                 admin.alterConsumerGroupOffsets("g", offsets).all().get();
             }
             cluster.stop(1);
@@ -210,9 +203,7 @@ class GroupTest {
     /** Nobody removes the offsets of a topic that is deleted while their coordinator is dead, so the next one has to. */
     @Test
     void aNewTopicInheritsNoOffsetsOfADeletedOne(@TempDir Path root) throws Exception {
-        Map<String, String> config = single();
-        config.put("offsets.topic.num.partitions", "1");
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, config)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, single())) {
             TopicPartition anew = new TopicPartition(TOPIC, 0);
             TopicPartition gone = new TopicPartition("gone", 0);
             TopicPartition kept = new TopicPartition("kept", 0);
@@ -247,7 +238,6 @@ class GroupTest {
     @Test
     void offsetsThatCannotBeRemovedAreNotGivenToANewTopic(@TempDir Path root) throws Exception {
         Map<String, String> config = single();
-        config.put("offsets.topic.num.partitions", "1");
         config.put("offsets.topic.replication.factor", "2");
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, config)) {
             GroupClients.createTopic(cluster, TOPIC, 1, 2);
@@ -264,7 +254,7 @@ class GroupTest {
                         .get();
             }
             cluster.kill(3 - coordinatorOf(cluster, "g").leader());
-            cluster.awaitIsr(OFFSETS, 0, 1);
+            cluster.awaitIsr(OFFSETS, GroupClients.offsetsPartition(cluster, "g"), 1);
             try (Admin admin = GroupClients.admin(cluster)) {
                 admin.deleteTopics(List.of(TOPIC)).all().get();
                 GroupClients.createTopic(cluster, TOPIC, 1, 1);
@@ -302,7 +292,7 @@ class GroupTest {
     }
 
     private static Map<String, String> single() {
-        Map<String, String> config = new java.util.HashMap<>(CONFIG);
+        Map<String, String> config = new java.util.HashMap<>();
         config.put("offsets.topic.replication.factor", "1");
         return config;
     }
@@ -323,11 +313,6 @@ class GroupTest {
         return admin.listConsumerGroupOffsets(group)
                 .partitionsToOffsetAndMetadata()
                 .get();
-    }
-
-    private static PartitionState coordinatorOf(BrokerCluster cluster, String group) {
-        TopicState topic = cluster.image().topic(OFFSETS);
-        return topic.partition(Utils.abs(group.hashCode()) % topic.partitions().size());
     }
 
     private static List<String> values(int from, int to) {

@@ -97,14 +97,8 @@ class TransactionsTest {
         @BeforeAll
         void start(@TempDir Path root) {
             cluster = new BrokerCluster(
-                    root,
-                    1,
-                    3,
-                    Map.of(
-                            "num.network.threads", "2",
-                            "offsets.topic.num.partitions", "1",
-                            "transaction.state.log.num.partitions", "3",
-                            "transaction.version", String.valueOf(version)));
+                    root, 1, 3, Map.of("num.network.threads", "2", "transaction.version", String.valueOf(version)));
+
             clients = new TransactionClients(cluster);
         }
 
@@ -270,7 +264,9 @@ class TransactionsTest {
                             .sendOffsetsToTransaction(
                                     Map.of(input.get(i), new OffsetAndMetadata(7)), consumer.groupMetadata());
                 }
-                int coordinator = cluster.partition("__consumer_offsets", 0).leader();
+                int coordinator = GroupClients.coordinatorOf(
+                                cluster, consumer.groupMetadata().groupId())
+                        .leader();
                 cluster.stop(coordinator);
 
                 producers.get(0).commitTransaction();
@@ -397,7 +393,7 @@ class TransactionsTest {
                     .filterOnTransactionalIdPattern("oper.*");
             assertThat(clients.admin().listTransactions(filter).all().get())
                     .containsExactly(new TransactionListing("operated", open.producerId(), TransactionState.ONGOING));
-            assertThat(open.producerId() % 3).as("T0.7").isEqualTo(Utils.abs("operated".hashCode()) % 3);
+            assertThat(open.producerId() % 50).as("T0.7").isEqualTo(Utils.abs("operated".hashCode()) % 50);
             assertThat(open.currentTransactionStartOffset()).hasValue(0);
 
             // The absurd coordinator epoch must not fence the real coordinator, which ends the transaction below.
@@ -418,7 +414,7 @@ class TransactionsTest {
             clients.producer("any");
 
             assertThatThrownBy(() -> clients.admin()
-                            .createPartitions(Map.of(STATE, NewPartitions.increaseTo(4)))
+                            .createPartitions(Map.of(STATE, NewPartitions.increaseTo(51)))
                             .all()
                             .get())
                     .hasCauseInstanceOf(InvalidPartitionsException.class);

@@ -211,6 +211,7 @@ class UncleanReturnTest {
     void coordinatorsOnASnapshotAnswerNothingBeforeTheLogsAreCompared(@TempDir Path root) throws Exception {
         List<String> internal = List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME);
         Map<String, String> settings = new HashMap<>();
+        // With one partition each, the restored broker is the coordinator of every group and transaction.
         settings.putAll(Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, settings)) {
             createTopic(cluster, 3, 2);

@@ -79,12 +79,8 @@ class SecuredClientsTest {
                 scram,
                 "listener.name.clients.plain.sasl.jaas.config",
                 plain + "user_admin=admin user_shop=" + PASSWORD + ";",
-                "offsets.topic.num.partitions",
-                "1",
                 "offsets.topic.replication.factor",
-                "1",
-                "group.initial.rebalance.delay.ms",
-                "0"));
+                "1"));
         try (Admin admin = Admin.create(Map.of(
                 "bootstrap.servers",
                 address(Port.CLIENTS),

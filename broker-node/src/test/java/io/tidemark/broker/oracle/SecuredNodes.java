@@ -139,7 +139,6 @@ public final class SecuredNodes implements AutoCloseable {
                 "listener.security.protocol.map",
                 "CONTROLLER:SSL,NODES:SSL,CERTIFICATES:SSL,CLIENTS:" + clientsProtocol);
         properties.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-        properties.put("broker.session.timeout.ms", "20000");
         properties.put("health.port", Integer.toString(port(health)));
         properties.put("health.ssl", "true");
         properties.putAll(own);
