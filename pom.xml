@@ -261,18 +261,38 @@
               <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
               <!-- Otherwise the JVM generates code at the first use of each concatenation, as during a failover. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <execution>
+              <!-- Error Prone more than doubles the time of a compilation. So "verify" compiles all sources once more with it,
+                   and neither "mvn test" nor the build that the scripts run waits for it. -->
+              <id>error-prone</id>
+              <phase>pre-integration-test</phase>
+              <goals>
+                <goal>testCompile</goal>
+              </goals>
+              <configuration>
+                <compileSourceRoots>
+                  <root>${project.build.sourceDirectory}</root>
+                  <root>${project.build.testSourceDirectory}</root>
+                </compileSourceRoots>
+                <outputDirectory>${project.build.directory}/checked-classes</outputDirectory>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
