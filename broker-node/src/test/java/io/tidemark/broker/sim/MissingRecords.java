@@ -1,5 +1,6 @@
 package io.tidemark.broker.sim;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,17 +14,32 @@ final class MissingRecords {
         }
     }
 
+    final int leader;
     final long from;
     final List<PartitionHistory.Batch> batches;
     private final List<PartitionHistory.Batch> writtenByLeader;
     private final Map<Integer, Holder> holders = new HashMap<>();
 
     MissingRecords(PartitionHistory history, int leader, long from) {
+        this.leader = leader;
         this.from = from;
         this.batches = history.exposed(from, history.end());
-        this.writtenByLeader = batches.stream()
+        this.writtenByLeader = new ArrayList<>(batches.stream()
                 .filter(batch -> history.leaderOf(batch.epoch()) == leader)
-                .toList();
+                .toList());
+    }
+
+    /** Takes over what is known from the time of an earlier short leader. */
+    void follows(MissingRecords earlier) {
+        holders.putAll(earlier.holders);
+        earlier.writtenByLeader.stream()
+                .filter(batch -> batches.contains(batch) && !writtenByLeader.contains(batch))
+                .forEach(writtenByLeader::add);
+    }
+
+    /** True if a replica has some of these batches below its high watermark. */
+    boolean knownAsCommitted() {
+        return holders.values().stream().anyMatch(holder -> holder.highWatermark > from);
     }
 
     /** Receives a replica after each turn. */

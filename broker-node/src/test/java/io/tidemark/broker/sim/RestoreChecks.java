@@ -44,6 +44,9 @@ final class RestoreChecks {
         /** True once a replica without all exposed records has joined the ISR of a short leader. */
         boolean joinedByShort;
 
+        /** True once another replica without all exposed records has followed a short leader in office. */
+        boolean takenOverByShort;
+
         /** True once a short leader has had a min ISR of 1. */
         boolean alone;
 
@@ -104,6 +107,7 @@ final class RestoreChecks {
         }
         long waitedMs = (sim.queue().now() - doubt.shortSince) / 1_000;
         return doubt.joinedByShort
+                || doubt.takenOverByShort && !doubt.missing.knownAsCommitted()
                 || (doubt.alone && (doubt.held || waitedMs >= sim.profile().lagTimeMaxMs() - 1));
     }
 
@@ -114,6 +118,10 @@ final class RestoreChecks {
             sim.trace().note("short leader", history.id().partition(), missing.from, complete.toString());
             doubt.complete = complete;
             doubt.shortSince = sim.queue().now();
+        }
+        if (doubt.missing != null) {
+            doubt.takenOverByShort |= doubt.missing.leader != missing.leader;
+            missing.follows(doubt.missing);
         }
         doubt.missing = missing;
         joined(doubt, history.state());

@@ -80,13 +80,15 @@ record Divergence(int self, LogView log, PartitionState state) {
 
     /**
      * True if the leader's log stems from the broker that wrote this epoch, through an election after a loss of the
-     * whole ISR. Without such an election a running leader has made the writer discard these records.
+     * whole ISR, or if that broker has given way to it. Otherwise a running leader has made the writer discard these
+     * records.
      */
     private boolean lostByItsWriter(int epoch) {
         LeaderHistory history = state.history();
         int writer = history.leaderOf(epoch);
         int lossEpoch = history.lossOfIsrEpoch();
-        return lossEpoch > epoch && (writer == state.leader() || writer == history.leaderOf(lossEpoch));
+        boolean gaveWay = epoch < history.comparedBefore() && history.gaveWaySince(writer, epoch);
+        return gaveWay || lossEpoch > epoch && (writer == state.leader() || writer == history.leaderOf(lossEpoch));
     }
 
     private boolean hasRecordsFrom(long offset) {
