@@ -275,7 +275,7 @@ def committed(topic, count):
     source = consumer(isolation_level="read_committed")
     source.assign(partitions(topic)[:2])
     by_key, _ = read(source, lambda n: n >= int(count))
-    check(sorted(by_key[None]) == list(range(int(count))), "read %s" % by_key)
+    check(sorted(sum(by_key.values(), [])) == list(range(int(count))), "read %s" % by_key)
     source.close()
 
 

@@ -130,7 +130,8 @@ case $step in
   transact) lacks "kcat aborts only when it is interrupted" ;;
   offsets) lacks "kcat sends no offsets to a transaction" ;;
   committed)
-    run -C -t "$1" -o beginning -e -q -X isolation.level=read_committed -f '%s\n' | sort -n >"$work/read"
+    # kcat sees the end only in an empty answer, and a topic may get aborted records five times a second.
+    run -C -t "$1" -o beginning -e -q -X fetch.wait.max.ms=20 -X isolation.level=read_committed -f '%s\n' | sort -n >"$work/read"
     seq 0 $(($2 - 1)) | cmp -s - "$work/read" || fail "read $(xargs <"$work/read")"
     ;;
   *) fail "there is no step $step" ;;

@@ -1,11 +1,12 @@
 package io.tidemark.config;
 
 /**
- * Settings of compaction (G1.63). The first three are defaults for topics.
+ * Settings of compaction (G1.63). The first four are defaults for topics.
  *
  * @param dirtyRatio share of a log that must be new before it is compacted
  * @param minLagMs least age of records that are compacted
  * @param maxLagMs longest time that records wait for compaction
+ * @param deleteRetentionMs least time for which a tombstone stays
  * @param backoffMs time between two searches for logs to compact
  * @param tableBytes most memory for the keys of one round
  * @param bytesPerSecond most that the cleaner reads and writes
@@ -15,6 +16,7 @@ public record CleanerConfig(
         double dirtyRatio,
         long minLagMs,
         long maxLagMs,
+        long deleteRetentionMs,
         long backoffMs,
         long tableBytes,
         double bytesPerSecond,
@@ -29,6 +31,7 @@ public record CleanerConfig(
                 reader.decimal("log.cleaner.min.cleanable.ratio", CleanerConfig::ratio),
                 reader.number("log.cleaner.min.compaction.lag.ms"),
                 reader.number("log.cleaner.max.compaction.lag.ms"),
+                reader.number("log.cleaner.delete.retention.ms"),
                 reader.number(BACKOFF),
                 reader.number(TABLE),
                 reader.decimal(RATE, CleanerConfig::rate),

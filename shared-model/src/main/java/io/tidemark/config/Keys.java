@@ -209,6 +209,10 @@ public final class Keys {
                         .dynamic()
                         .topics("max.compaction.lag.ms")
                         .says("Longest time in milliseconds that records wait for compaction."),
+                number("log.cleaner.delete.retention.ms", 86_400_000, 0, MAX_LONG)
+                        .dynamic()
+                        .topics("delete.retention.ms")
+                        .says("Milliseconds for which a tombstone stays after compaction has first met it."),
                 number(CleanerConfig.BACKOFF, 15_000, 0, MAX_LONG)
                         .dynamic()
                         .says("Milliseconds between two searches for logs to compact."),
@@ -379,10 +383,6 @@ public final class Keys {
     /** Keys that no file contains: defaults for topics, and limits for the traffic of reassignments. */
     private static List<KeyRow> requests() {
         return List.of(
-                number("log.cleaner.delete.retention.ms", 86_400_000, 0, MAX_LONG)
-                        .dynamic()
-                        .topics("delete.retention.ms")
-                        .says("No effect yet: a compacted topic keeps its tombstones for ever."),
                 number("log.segment.delete.delay.ms", 60_000, 0, MAX_LONG)
                         .dynamic()
                         .topics("file.delete.delay.ms")

@@ -90,7 +90,8 @@ class ShippedConfigTest {
                         Long.MAX_VALUE,
                         86_400_000,
                         600_000,
-                        new CleanerConfig(0.5, 0, Long.MAX_VALUE, 15_000, 128 << 20, Double.MAX_VALUE, 1_209_600_000),
+                        new CleanerConfig(
+                                0.5, 0, Long.MAX_VALUE, 86_400_000, 15_000, 128 << 20, Double.MAX_VALUE, 1_209_600_000),
                         new RecordConfig(
                                 "producer",
                                 new CompressionLevels(-1, 9, 3),

@@ -5,6 +5,7 @@ import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,23 @@ final class AllHosts {
     void post(Consumer<PartitionHost> work) {
         for (PartitionLoop loop : partitions.loops()) {
             loop.post(() -> List.copyOf(loop.hosts()).forEach(work));
+        }
+    }
+
+    /** Like {@link #post(Consumer)}, for the partitions of one topic; nothing happens if that is null. */
+    void post(TopicState topic, Consumer<PartitionHost> work) {
+        if (topic == null) {
+            return;
+        }
+        for (PartitionLoop loop : partitions.loops()) {
+            loop.post(() -> {
+                for (int partition = 0; partition < topic.partitions().size(); partition++) {
+                    PartitionHost host = loop.host(new PartitionId(topic.id(), partition));
+                    if (host != null) {
+                        work.accept(host);
+                    }
+                }
+            });
         }
     }
 

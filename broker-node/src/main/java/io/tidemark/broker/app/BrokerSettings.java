@@ -43,7 +43,9 @@ final class BrokerSettings {
                 new LogSettings.Compaction(
                         log.cleaner().dirtyRatio(),
                         log.cleaner().minLagMs(),
-                        log.cleaner().maxLagMs()),
+                        log.cleaner().maxLagMs(),
+                        log.cleaner().deleteRetentionMs(),
+                        true),
                 log.messageMaxBytes(),
                 new LogSettings.IndexSpacing(
                         log.indexIntervalBytes(), LogSettings.DEFAULTS.index().storedBytes()),

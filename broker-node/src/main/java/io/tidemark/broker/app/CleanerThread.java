@@ -14,6 +14,7 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.RepairOrder;
 import java.security.SecureRandom;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.internals.Topic;
 
 /** Runs the cleaner and the scrubber of a broker on one thread, and has the partitions offer their logs regularly. */
 final class CleanerThread implements Cleaner.Host {
@@ -73,12 +75,21 @@ final class CleanerThread implements Cleaner.Host {
             lookedNanos = System.nanoTime();
             long wallMs = soundTime.getAsLong();
             hosts.post(host -> host.compaction().offerTo(cleaner, wallMs));
+        } else {
+            offerLogsOfCoordinators(hosts, soundTime.getAsLong());
         }
         scrub(hosts);
         passOrders(hosts);
         after(
                 TimeUnit.MILLISECONDS.toNanos(Math.max(SHORTEST_TICK_MS, Math.min(LONGEST_TICK_MS, backoffMs))),
                 () -> start(hosts, soundTime));
+    }
+
+    /** G1.64: what arrives during a back-off would take a new coordinator seconds to load. */
+    private void offerLogsOfCoordinators(AllHosts hosts, long wallMs) {
+        for (String topic : List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME)) {
+            hosts.post(image.get().topic(topic), host -> host.compaction().offerIfLong(cleaner, wallMs));
+        }
     }
 
     private void scrub(AllHosts hosts) {
@@ -177,6 +188,11 @@ final class CleanerThread implements Cleaner.Host {
     @Override
     public boolean mergesSegments() {
         return image.get().level() >= MetadataLevel.MERGED_SEGMENTS;
+    }
+
+    @Override
+    public boolean settles() {
+        return image.get().level() >= MetadataLevel.SETTLED_OFFSETS;
     }
 
     /** Returns the value that a request has set, or else that of the file. Earlier versions stored values unchecked. */

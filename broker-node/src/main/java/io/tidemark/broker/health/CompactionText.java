@@ -13,7 +13,8 @@ import java.util.Map;
 final class CompactionText {
     private CompactionText() {}
 
-    static List<String> lines(CompactionStatus status) {
+    static List<String> lines(Standing standing) {
+        CompactionStatus status = standing.compaction();
         List<String> lines = new ArrayList<>();
         Backlog backlog = status.backlog();
         if (backlog == null) {
@@ -27,6 +28,8 @@ final class CompactionText {
                     backlog.waitingBytes(),
                     limit(backlog),
                     status.running() == null ? due(backlog) : running(status.running())));
+            lines.add(RemovalText.line(
+                    backlog.settling(), standing.bound(), standing.explanation().state()));
         }
         if (status.last() != null) {
             lines.add("last round, at " + Instant.ofEpochMilli(status.last().atMs()) + ": "
@@ -41,7 +44,8 @@ final class CompactionText {
     }
 
     /** Returns the figures for programs, with the sentences; null if the log is not compacted. */
-    static Map<String, Object> json(CompactionStatus status) {
+    static Map<String, Object> json(Standing standing) {
+        CompactionStatus status = standing.compaction();
         if (status == null) {
             return null;
         }
@@ -52,10 +56,18 @@ final class CompactionText {
             row.put("waitingBytes", status.backlog().waitingBytes());
             row.put("due", status.backlog().due());
         }
+        if (status.backlog() != null && status.backlog().settling() != null) {
+            row.put("settledOffset", status.backlog().settling().settledTo());
+            row.put("settledBound", standing.bound().offset());
+            row.put(
+                    "settledBoundHeldBy",
+                    standing.bound().holder() < 0 ? null : standing.bound().holder());
+            row.put("removableBytes", status.backlog().settling().removables().bytes());
+        }
         row.put("running", status.running() != null);
         row.put("lastRoundMs", status.last() == null ? null : status.last().atMs());
         row.put("error", status.failure() == null ? null : status.failure().error());
-        row.put("text", lines(status));
+        row.put("text", lines(standing));
         return row;
     }
 

@@ -24,7 +24,7 @@ final class ExplanationJson {
         root.put("outOfService", standing.outOfService());
         root.put("paused", standing.paused());
         root.put("lacksRoom", standing.lacksRoom());
-        root.put("compaction", CompactionText.json(standing.compaction()));
+        root.put("compaction", CompactionText.json(standing));
         root.put(
                 "stableOffsetHold",
                 standing.unstable() == null ? null : standing.unstable().json());

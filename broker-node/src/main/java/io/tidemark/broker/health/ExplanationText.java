@@ -41,7 +41,7 @@ final class ExplanationText {
         }
         ScrubText.lines(standing.scrub()).forEach(words -> line(text, words));
         if (standing.compaction() != null) {
-            CompactionText.lines(standing.compaction()).forEach(words -> line(text, words));
+            CompactionText.lines(standing).forEach(words -> line(text, words));
         }
         return text.append('\n').toString();
     }

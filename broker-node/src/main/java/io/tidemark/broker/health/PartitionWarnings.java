@@ -20,6 +20,7 @@ final class PartitionWarnings {
     private final List<String> behind = new ArrayList<>();
     private final List<String> slow = new ArrayList<>();
     private final List<String> transactions = new ArrayList<>();
+    private final List<String> removals = new ArrayList<>();
 
     /** @param lagLimitMs time after which a member that is behind leaves the ISR, ms */
     PartitionWarnings(long lagLimitMs) {
@@ -48,15 +49,20 @@ final class PartitionWarnings {
         transactions.addAll(warnings);
     }
 
+    void removal(String warning) {
+        removals.add(warning);
+    }
+
     void addAll(PartitionWarnings other) {
         frozen.addAll(other.frozen);
         pending.addAll(other.pending);
         behind.addAll(other.behind);
         slow.addAll(other.slow);
         transactions.addAll(other.transactions);
+        removals.addAll(other.removals);
     }
 
     List<List<String>> kinds() {
-        return List.of(frozen, pending, behind, slow, transactions);
+        return List.of(frozen, pending, behind, slow, transactions, removals);
     }
 }

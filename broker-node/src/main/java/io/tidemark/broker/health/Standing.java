@@ -1,6 +1,7 @@
 package io.tidemark.broker.health;
 
 import io.tidemark.broker.core.replica.Explanation;
+import io.tidemark.broker.core.replica.SettledBound;
 import io.tidemark.broker.partition.LogScrub;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.compaction.CompactionStatus;
@@ -24,6 +25,7 @@ record Standing(
         boolean lacksRoom,
         TimestampLookup.Found heldBy,
         CompactionStatus compaction,
+        SettledBound bound,
         LogScrub.Status scrub,
         StableOffsetHold unstable) {
     /** Called on the partition loop only. */
@@ -35,6 +37,7 @@ record Standing(
                 host.lacksRoom(),
                 host.log() == null ? null : host.log().heldBy().orElse(null),
                 host.compaction().wanted() ? host.compaction().status() : null,
+                host.replica() == null ? SettledBound.UNKNOWN : host.replica().settledBound(),
                 host.scrub().status(),
                 StableOffsetHold.of(host));
     }

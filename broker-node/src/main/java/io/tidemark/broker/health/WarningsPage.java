@@ -1,6 +1,5 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.core.replica.Explanation;
 import io.tidemark.broker.core.transaction.Answer;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
@@ -91,8 +90,14 @@ public final class WarningsPage implements Page {
         PartitionWarnings found = new PartitionWarnings(lagLimitMs);
         for (PartitionHost host : loop.hosts()) {
             if (host.replica() != null && host.replica().leads()) {
-                Explanation why = host.replica().explain(loop.now());
-                found.leader(host.name().toString(), why);
+                found.leader(host.name().toString(), host.replica().explain(loop.now()));
+            }
+            if (host.compaction().wanted()) {
+                RemovalText.warning(
+                                host.compaction().status(),
+                                host.replica().settledBound(),
+                                host.replica().state())
+                        .ifPresent(warning -> found.removal(host.name() + ": " + warning));
             }
         }
         found.transactions(transactions.apply(loop));

@@ -23,6 +23,9 @@ public final class CoordinatorAccess {
     private final DamageWatch damage;
     private final List<Listening> listeners = new ArrayList<>(0);
 
+    /** The leader epoch of a load that has not read to the end yet; -1 if there is none. */
+    private int loadsIn = -1;
+
     CoordinatorAccess(OpenPartition partition, ClientWrites writes, DamageWatch damage) {
         this.partition = partition;
         this.writes = writes;
@@ -77,15 +80,22 @@ public final class CoordinatorAccess {
         Replica replica = partition.replica();
         long mark = replica.highWatermark();
         long end = partition.log().logEndOffset();
+        long from = Math.max(offset, replica.logStart());
+        loadsIn = from < end ? replica.state().leaderEpoch() : -1;
         partition
                 .work()
                 .add(new Read(
                         partition,
                         damage,
-                        Math.max(offset, replica.logStart()),
+                        from,
                         maxBytes,
                         sink,
                         new ReadVerdict.Allowed(end, mark, mark, replica.logStart(), false)));
+    }
+
+    /** True during a load, which may have read a value or a pending offset and not yet its tombstone or marker. */
+    boolean loading() {
+        return partition.leadsIn(loadsIn);
     }
 
     // ---- high watermark ----

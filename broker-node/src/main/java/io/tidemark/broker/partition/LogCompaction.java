@@ -6,9 +6,12 @@ import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.compaction.Cleanable;
 import io.tidemark.broker.storage.compaction.Cleaner;
 import io.tidemark.broker.storage.compaction.CompactionStatus;
+import io.tidemark.broker.storage.log.CleanedLog;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.NewSegment;
+import io.tidemark.broker.storage.log.RoundResult;
 import io.tidemark.broker.storage.log.SealedLog;
+import io.tidemark.broker.storage.log.SegmentLog;
 import java.util.function.Consumer;
 
 /** Connects the log of one partition with the broker's cleaner, whose calls it moves to the partition loop. */
@@ -16,13 +19,15 @@ public final class LogCompaction implements Cleanable {
     private final OpenPartition partition;
     private final WorkOrder work;
     private final LogWriter writer;
+    private final CoordinatorAccess coordinator;
     private final DamageWatch damage;
     private volatile CompactionStatus status = CompactionStatus.UNKNOWN;
 
-    LogCompaction(OpenPartition partition, LogWriter writer, DamageWatch damage) {
+    LogCompaction(OpenPartition partition, LogWriter writer, CoordinatorAccess coordinator, DamageWatch damage) {
         this.partition = partition;
         this.work = partition.work();
         this.writer = writer;
+        this.coordinator = coordinator;
         this.damage = damage;
     }
 
@@ -60,13 +65,33 @@ public final class LogCompaction implements Cleanable {
                 return null;
             }
         });
+        boolean settles = cleaner.settles() && wallClockMs != SegmentLog.NO_CLOCK;
+        if (settles) {
+            work.tell(new ReplicaEvent.SettlementDue());
+        }
         work.run(() -> {
             SealedLog log = partition.log().sealed(partition.highWatermark());
+            if (settles) {
+                long bound = coordinator.loading()
+                        ? 0
+                        : partition.replica().settledBound().offset();
+                partition.log().cleaned().allowSettling(log, bound, wallClockMs);
+            }
             cleaner.offer(this, log, wallClockMs);
-            if (log.limit() == SealedLog.Limit.NOT_SYNCED) {
+            if (log.limit() == SealedLog.Limit.NOT_SYNCED
+                    || partition.log().cleaned().copyAwaitsSync()) {
                 writer.syncSoon();
             }
         });
+    }
+
+    /** Like {@link #offerTo}, but only if the log has more bytes than a segment. */
+    public void offerIfLong(Cleaner cleaner, long wallClockMs) {
+        if (wanted()
+                && partition.log().sizeInBytes()
+                        > partition.settings().log().segments().bytes()) {
+            offerTo(cleaner, wallClockMs);
+        }
     }
 
     @Override
@@ -99,13 +124,31 @@ public final class LogCompaction implements Cleanable {
     }
 
     @Override
-    public void roundEnded(SealedLog began, long end, Runnable then) {
+    public void roundEnded(SealedLog began, RoundResult result, Runnable then) {
         onLoop(
                 () -> {
-                    partition.log().cleaned().roundEnded(began, end);
-                    then.run();
+                    if (partition.log().cleaned().roundEnded(began, result)) {
+                        settle(result, then);
+                    } else {
+                        then.run();
+                    }
                 },
                 then);
+    }
+
+    private void settle(RoundResult result, Runnable then) {
+        CleanedLog cleaned = partition.log().cleaned();
+        work.swap(() -> cleaned.settle(result), problem -> {
+            try {
+                if (problem == null) {
+                    work.tell(new ReplicaEvent.SettlementDue());
+                } else {
+                    work.fail(problem);
+                }
+            } finally {
+                then.run();
+            }
+        });
     }
 
     @Override

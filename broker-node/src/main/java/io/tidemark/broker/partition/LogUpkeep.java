@@ -81,10 +81,13 @@ public final class LogUpkeep {
                 checked(before);
             } else if (work.swapping()) {
                 work.betweenSwaps(() -> work.add(this), () -> {});
-            } else if (log.flushesOldestSegment()) {
-                work.pause(() -> deleted = log.expireSegments(wallClockMs, limit), this::done);
             } else {
-                work.pauseAtOnce(() -> deleted = log.expireSegments(wallClockMs, limit), this::done);
+                WorkOrder.Blocking expire = () -> deleted = log.expireSegments(wallClockMs, limit);
+                if (log.flushesOldestSegment()) {
+                    work.pause(expire, this::done);
+                } else {
+                    work.pauseAtOnce(expire, this::done);
+                }
             }
             return null;
         }

@@ -67,6 +67,7 @@ final class OpenPartition {
         replica = new Replica(
                 id, replicaSettings, log.logStartOffset(), log.logEndOffset(), opened.highWatermark(), log.epochs());
         replica.completeFrom(log.cleaned().completeFrom());
+        replica.settlement(log.cleaned()::settlement);
         recent = loop.ports().logs().recentHighWatermark(id);
         replica.committedBefore(recent.offset());
         replica.firstUnstable(offset -> log.transactions().firstUnstable(offset));

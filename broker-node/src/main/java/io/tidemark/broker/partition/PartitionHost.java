@@ -78,7 +78,7 @@ public final class PartitionHost {
         this.coordinator = new CoordinatorAccess(partition, writes, damage);
         this.following = new FollowingPartition(partition, writer);
         this.upkeep = new LogUpkeep(partition, damage);
-        this.compaction = new LogCompaction(partition, writer, damage);
+        this.compaction = new LogCompaction(partition, writer, coordinator, damage);
         this.scrub = new LogScrub(partition, writer, damage);
         this.end = new PartitionEnd(partition, writer, writes, transactions, coordinator, following);
         this.turn = new Turn(partition, writer, writes, coordinator, following, damage, end);

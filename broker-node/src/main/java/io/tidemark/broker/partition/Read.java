@@ -1,5 +1,6 @@
 package io.tidemark.broker.partition;
 
+import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.broker.core.replica.Effects;
 import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.ReadVerdict;
@@ -11,6 +12,7 @@ import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.io.DamagedLogException;
 import io.tidemark.broker.storage.io.IncompleteIndexException;
 import io.tidemark.broker.storage.log.AbortedTransactions;
+import io.tidemark.broker.storage.log.CleanedLog;
 import io.tidemark.broker.storage.log.LogTransactions;
 import io.tidemark.broker.storage.log.ReadResult;
 import io.tidemark.model.metadata.ErrorCode;
@@ -160,6 +162,7 @@ final class Read extends Work {
         if (read.settled()) {
             sink.settled();
         }
+        tellCompaction();
         if (aborted.isEmpty()) {
             sink.read(read.slice(), more, highWatermark(allowed), stable, allowed.logStart());
         } else {
@@ -258,7 +261,19 @@ final class Read extends Work {
         partition.work().add(this);
     }
 
+    /** G1.31: called in the turn of the read, so that the offsets are true of its batches. */
+    private void tellCompaction() {
+        CleanedLog cleaned = partition.log().cleaned();
+        if ((fetch instanceof Fetch.OfFollower || forRepair()) && cleaned.completeFrom() > 0) {
+            sink.compacted(new CompactedTo(
+                    cleaned.completeFrom(),
+                    cleaned.settlement(),
+                    partition.replica().settledBound().offset()));
+        }
+    }
+
     private void nothing(ReadVerdict.Allowed allowed) {
+        tellCompaction();
         sink.read(null, offset < allowed.limit(), allowed.highWatermark(), allowed.stableOffset(), allowed.logStart());
     }
 

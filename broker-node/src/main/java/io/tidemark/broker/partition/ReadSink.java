@@ -1,14 +1,18 @@
 package io.tidemark.broker.partition;
 
+import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 
-/** Receives the result of one read: exactly one call besides {@link #settled}, on the partition loop. */
+/** Receives the result of one read: exactly one call besides {@link #settled} and {@link #compacted}, on the partition loop. */
 public interface ReadSink {
     /** Called before the records are passed if waiting for later appends would add nothing to them. */
     default void settled() {}
+
+    /** Called before {@link #read} if another replica reads a compacted log. */
+    default void compacted(CompactedTo told) {}
 
     /**
      * @param slice whole batches, which the receiver must release; null if there is nothing to read now

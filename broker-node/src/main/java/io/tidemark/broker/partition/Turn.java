@@ -103,7 +103,8 @@ public final class Turn implements WorkOrder.Owner {
         coordinator.retireMarkListeners();
         if (event instanceof ReplicaEvent.Written
                 || event instanceof ReplicaEvent.LogTruncated
-                || event instanceof ReplicaEvent.LogStartStored) {
+                || event instanceof ReplicaEvent.LogStartStored
+                || event instanceof ReplicaEvent.SettlementDue) {
             following.moved();
         }
     }
@@ -131,9 +132,7 @@ public final class Turn implements WorkOrder.Owner {
     /** T3.18. A leader need not do this: it asks the coordinator about each transaction that is open in its log. */
     private void closeDeletedTransactions() {
         Replica replica = partition.replica();
-        SegmentLog log = partition.log();
-        if (!replica.leads()
-                && log.producers().closeDeletedTransactions(replica.storedLogStart(), log.stagedEndOffset())) {
+        if (!replica.leads() && partition.log().closeForgottenTransactions(replica.storedLogStart())) {
             tellLater(new ReplicaEvent.TransactionsRebuilt());
         }
     }
@@ -319,6 +318,8 @@ public final class Turn implements WorkOrder.Owner {
             work.pauseBesideFlush(() -> log.persistEpochs(persist.epochs()), () -> null);
         } else if (effect instanceof Effect.StoreCompleteFrom complete) {
             work.pause(() -> log.cleaned().completeFrom(log.logEndOffset(), complete.offset()), () -> null);
+        } else if (effect instanceof Effect.StoreSettlement store) {
+            work.pause(() -> log.cleaned().copies(store.settlement()), () -> null);
         } else if (effect instanceof Effect.SetAside aside) {
             work.pause(
                     () -> loop.ports().logs().setAside(partition.name(), log, aside.offset(), aside.reason()),

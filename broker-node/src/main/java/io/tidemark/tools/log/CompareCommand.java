@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
             "watermark that their brokers have stored. Ends with status 1 if any replicas differ.",
             "",
             "Each broker compacts its own replica, so compacted logs are read and compared record by record. A replica",
-            "may lack a record only if that was aborted, has no key, or is replaced by a later one of its key."
+            "may lack a record only if that was aborted, has no key, or is replaced by a later one of its key. It may",
+            "also lack the tombstones and markers that it has removed, and the records that they deleted."
         },
         footer = {"", "Example:", "  log.sh compare orders"})
 final class CompareCommand implements Callable<Integer> {

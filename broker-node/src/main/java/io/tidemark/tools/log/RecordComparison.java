@@ -110,7 +110,7 @@ final class RecordComparison {
         boolean everywhere = sides.stream().allMatch(side -> side.reader.offset() == offset);
         for (Side side : sides) {
             if (side.reader.offset() != offset) {
-                if (!side.removed.lacks(first.reader, share)) {
+                if (!purgedAt(side, offset) && !side.removed.lacks(first.reader, share)) {
                     missing(side, offset, ", which " + first.replica.broker() + " has");
                 }
                 continue;
@@ -136,6 +136,13 @@ final class RecordComparison {
             }
         }
         return awaited;
+    }
+
+    /** True if the removal of tombstones and markers explains to each replica with this offset why one lacks it. */
+    private boolean purgedAt(Side lacking, long offset) {
+        return sides.stream()
+                .filter(side -> side.reader.offset() == offset)
+                .allMatch(side -> lacking.removed.mayHavePurged(side.reader, side.removed));
     }
 
     private void missing(Side side, long offset, String more) {

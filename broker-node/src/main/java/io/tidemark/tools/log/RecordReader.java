@@ -81,7 +81,11 @@ final class RecordReader {
                 (int) checksum.getValue());
     }
 
-    /** False for the records that compaction never removes, and that replace no others. */
+    boolean isTombstoneOrMarker() {
+        return unpacked && (header.isControl() || records.isTombstone());
+    }
+
+    /** False for the records that no later one replaces, and that replace no others. */
     boolean compactable() {
         return unpacked && !header.isControl();
     }

@@ -14,11 +14,15 @@ import java.util.TreeMap;
 
 /**
  * Judges the records that one replica lacks and another one has. Compaction may have removed a record if it has no key, if
- * it was aborted, or if the replica has a later committed record of that key (G1.10, G1.12, G1.13).
+ * it was aborted, or if the replica has a later committed record of that key (G1.10, G1.12, G1.13). Below its purged
+ * offset the replica may also lack tombstones and markers (G1.32).
  */
 final class RemovedRecords {
     /** The offset below which this replica is compacted. */
     private final long compactedTo;
+
+    private final long settledTo;
+    private final long purgedTo;
 
     /** For each producer: the offsets of its ABORT markers, each with that of its marker before. */
     private final Map<Long, NavigableMap<Long, Long>> aborts = new HashMap<>();
@@ -29,6 +33,8 @@ final class RemovedRecords {
     private long logEnd;
 
     RemovedRecords(PartitionFiles files, long from) throws IOException {
+        // A running broker raises this offset after it has replaced the segments.
+        this.settledTo = files.settledTo();
         Map<Long, Long> lastMarkers = new HashMap<>();
         BatchCursor cursor = files.batches(from);
         for (Batch batch = cursor.next(); batch != null; batch = cursor.next()) {
@@ -42,8 +48,9 @@ final class RemovedRecords {
                 }
             }
         }
-        // All segments are open by now. A running broker stores this offset before it replaces any of them.
+        // All segments are open by now. A running broker stores these offsets before it replaces any of them.
         this.compactedTo = files.compactedTo();
+        this.purgedTo = files.purgedTo();
     }
 
     /** Selects the keys of one of {@code count} passes over the logs. */
@@ -51,6 +58,14 @@ final class RemovedRecords {
         boolean contains(HashCode key) {
             return Math.floorMod(key.asInt(), count) == index;
         }
+    }
+
+    /**
+     * True if the record at which another replica is may have gone here without a trace. A replica that is settled less
+     * far may have any record whose tombstone or marker is gone here.
+     */
+    boolean mayHavePurged(RecordReader other, RemovedRecords ofOther) {
+        return other.offset() < purgedTo && (other.isTombstoneOrMarker() || ofOther.settledTo < purgedTo);
     }
 
     /** Notes that the replica lacks the record at which {@code other} is. Returns false if compaction cannot explain it. */

@@ -1,19 +1,15 @@
 package io.tidemark.broker.app;
 
+import static io.tidemark.broker.app.StoredLog.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -25,10 +21,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.Utils;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +39,7 @@ class CompactedClusterTest {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
+        // All groups share one log of offsets, whose content is the subject.
         cluster = new BrokerCluster(
                 root,
                 1,
@@ -55,8 +49,6 @@ class CompactedClusterTest {
                         "0",
                         "offsets.topic.num.partitions",
                         "1",
-                        "group.initial.rebalance.delay.ms",
-                        "0",
                         "log.cleaner.backoff.ms",
                         "3600000",
                         "log.cleaner.max.compaction.lag.ms",
@@ -78,7 +70,7 @@ class CompactedClusterTest {
         assertThat(cluster.fatal()).isEmpty();
     }
 
-    /** G0.1, G1.24, G1.60, G1.62. */
+    /** G0.1, G1.24, G1.35, G1.60, G1.62. */
     @Test
     void replicaThatWasAwayEndsWithTheSameKeysAndDeletionsHold() throws Exception {
         admin.createTopics(List.of(new NewTopic(TABLE.topic(), Map.of(0, List.of(1, 2, 3)))
@@ -89,22 +81,25 @@ class CompactedClusterTest {
         write("stays=1", "deleted=1", "changes=1");
         cluster.stop(3);
         write("changes=2", "new=1", "deleted", "changes=3");
-        List<String> last = List.of("stays=1", "new=1", "deleted=null", "changes=3");
-        eventually(() -> assertThat(stored(1, TABLE)).isEqualTo(last));
+        String holder = "broker 3, which is not in the ISR, holds back the removal";
+        eventually(() -> assertThat(page(1, "/warnings")).contains("table-0: " + holder, "start that broker"));
+        assertThat(page(1, "/why?topic=table&partition=0")).contains("the first at offset 5 for a replica", holder);
+        assertThat(page(1, "/why?topic=table&partition=0&format=json")).contains("\"settledBoundHeldBy\":3");
+        assertThat(stored(1, TABLE)).containsExactly("stays=1", "new=1", "deleted=null", "changes=3");
 
         cluster.start(3);
 
         cluster.awaitIsr(TABLE.topic(), 0, 3);
-        eventually(() -> assertThat(List.of(stored(2, TABLE), stored(3, TABLE))).containsOnly(last));
-        eventually(() -> assertThat(Scrape.get(cluster.healthPort(3), "/why?topic=table&partition=0")
-                        .body())
+        eventually(() -> assertThat(List.of(stored(1, TABLE), stored(2, TABLE), stored(3, TABLE)))
+                .containsOnly(List.of("stays=1", "new=1", "changes=3")));
+        eventually(() -> assertThat(page(1, "/warnings")).doesNotContain("table-0"));
+        eventually(() -> assertThat(page(3, "/why?topic=table&partition=0"))
                 .contains(
                         "bytes clean, 0 dirty, 0 in the active segment",
                         "not due: ratio 0.00 of 0.50",
+                        "tombstones and markers: 0 bytes wait; every replica has compacted its log up to offset 7",
                         "compacted offsets 0 to 6"));
-        assertThat(Scrape.get(cluster.healthPort(3), "/why?topic=table&partition=0&format=json")
-                        .body())
-                .contains("\"dirtyBytes\":0");
+        assertThat(page(3, "/why?topic=table&partition=0&format=json")).contains("\"dirtyBytes\":0");
         assertThat(Scrape.metrics(cluster.healthPort(3)).get("kafka_log_logcleaner_cleaner_recopy_percent"))
                 .isPositive();
     }
@@ -172,25 +167,11 @@ class CompactedClusterTest {
         }
     }
 
-    /** A file may be replaced while it is read. */
-    private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(BrokerCluster.PATIENCE)
-                .ignoreException(NoSuchFileException.class)
-                .untilAsserted(assertion);
+    private static List<String> stored(int broker, TopicPartition partition) throws IOException {
+        return StoredLog.of(cluster, broker, partition).records();
     }
 
-    private static List<String> stored(int broker, TopicPartition partition) throws IOException {
-        List<String> records = new ArrayList<>();
-        try (Stream<Path> files = Files.list(cluster.directory(broker).resolve(partition.toString()))) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".log"))
-                    .sorted()
-                    .toList()) {
-                MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(file)))
-                        .records()
-                        .forEach(record -> records.add(Utils.utf8(record.key()) + "="
-                                + (record.hasValue() ? Utils.utf8(record.value()) : null)));
-            }
-        }
-        return records;
+    private static String page(int broker, String path) throws Exception {
+        return Scrape.get(cluster.healthPort(broker), path).body();
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.released.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -37,6 +38,9 @@ class UpgradeTest {
             try (Upgrade upgrade = new Upgrade(cluster, loginOf("admin", cluster));
                     UpgradeLoad load = new UpgradeLoad(loginOf("shop", cluster))) {
                 upgrade.admin.createTopics(UpgradeLoad.topics()).all().get();
+                upgrade.admin.createTopics(List.of(UpgradeErasure.TOPIC)).all().get();
+                UpgradeErasure erasure = new UpgradeErasure(data.resolve("cluster"));
+                erasure.write(loginOf("admin", cluster));
                 UpgradeUsers users = new UpgradeUsers(upgrade.admin, loginOf("shop", cluster));
                 users.change();
                 users.change();
@@ -45,6 +49,7 @@ class UpgradeTest {
                 Callable<?> commit = load.openTransaction();
                 load.awaitProgress();
                 load.awaitCompaction();
+                erasure.awaitTombstoneAndMarkers();
                 load.check();
 
                 // A newer active controller, with older followers and brokers.
@@ -76,9 +81,11 @@ class UpgradeTest {
                 });
                 upgrade.awaitPreferredLeaders();
                 users.check();
+                erasure.awaitTombstoneAndMarkers();
                 upgrade.raise();
                 commit.call();
                 changeAndCheck(users, load);
+                erasure.awaitRemoval();
                 load.whilePaused(upgrade::checkReplicas);
                 assertThat(load.acked(UpgradeLoad.PLAIN)).hasSizeGreaterThan(1000);
             }

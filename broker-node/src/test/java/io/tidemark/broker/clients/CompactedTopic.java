@@ -1,10 +1,9 @@
 package io.tidemark.broker.clients;
 
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.app.BrokerCluster;
-import java.nio.file.Files;
-import java.time.Duration;
+import io.tidemark.broker.app.StoredLog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
@@ -28,13 +28,16 @@ final class CompactedTopic implements AutoCloseable {
     private final KafkaProducer<String, String> producer;
     private final ScheduledExecutorService noise = Executors.newSingleThreadScheduledExecutor();
 
-    CompactedTopic(BrokerCluster cluster, String topic) throws Exception {
+    /** @param retentionMs for how long tombstones stay, with a horizon in their batches */
+    CompactedTopic(BrokerCluster cluster, String topic, long retentionMs) throws Exception {
         Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap(), "batch.size", 300);
         try (Admin admin = Admin.create(settings)) {
             admin.createTopics(List.of(new NewTopic(topic, 1, (short) 3)
                             .configs(Map.of(
                                     "cleanup.policy",
                                     "compact",
+                                    "delete.retention.ms",
+                                    String.valueOf(retentionMs),
                                     "segment.ms",
                                     "100",
                                     "min.cleanable.dirty.ratio",
@@ -56,10 +59,12 @@ final class CompactedTopic implements AutoCloseable {
         producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         noise.scheduleWithFixedDelay(
                 () -> producer.send(new ProducerRecord<>(topic, "noise", "0")), 0, 50, TimeUnit.MILLISECONDS);
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> Files.exists(
-                        cluster.directory(cluster.partition(topic, 0).leader())
-                                .resolve(topic + "-0/compaction-checkpoint")));
+        // A reader that has got a value needs the time of the retention to get its tombstone.
+        StoredLog log = StoredLog.of(cluster, cluster.partition(topic, 0).leader(), new TopicPartition(topic, 0));
+        StoredLog.eventually(() -> {
+            assertThat(log.settledTo()).isGreaterThan(LAST);
+            assertThat(log.records().contains(key(1_470) + "=null")).isEqualTo(retentionMs > 0);
+        });
     }
 
     /** Of the first thousand records none survives, and of the later ones every seventh. */

@@ -46,6 +46,7 @@ class RealClientsTest {
         FEATURES.put("rebalance", "rebalance of 3 members, then 2");
         FEATURES.put("steady", "leader and coordinator killed under writer and group");
         FEATURES.put("latest", "read a topic while it is compacted");
+        FEATURES.put("purged", "the same, while its tombstones go");
         FEATURES.put("times", "list offsets by time");
         FEATURES.put("describe", "describe topic and settings");
         FEATURES.put("groups", "list and describe groups");
@@ -78,8 +79,7 @@ class RealClientsTest {
 
     @BeforeAll
     static void start() {
-        cluster = new BrokerCluster(
-                root, 3, 3, Map.of("auto.create.topics.enable", "false", "log.cleaner.backoff.ms", "200"));
+        cluster = new BrokerCluster(root, 3, 3, Map.of("log.cleaner.backoff.ms", "200"));
     }
 
     @AfterAll
@@ -124,6 +124,13 @@ class RealClientsTest {
             TRANSACTIONS.put(
                     client, "`read_committed` past aborted records and markers that end nothing", steps.committed());
         }
+        String purged = "markers-" + which;
+        try (PurgedTopic topic = new PurgedTopic(cluster, purged)) {
+            TRANSACTIONS.put(
+                    client,
+                    "`read_committed` while markers go",
+                    step(client, "committed", purged, "" + PurgedTopic.VALUES));
+        }
         assertThat(TRANSACTIONS.failures(client)).isEmpty();
         assertThat(cluster.fatal()).isEmpty();
     }
@@ -139,7 +146,8 @@ class RealClientsTest {
             case "group", "resume" -> step(client, feature, topic, group, all);
             case "rebalance" -> step(client, "rebalance", topic, group + "-members");
             case "steady" -> underFailures(client, topic + "-steady", group + "-steady");
-            case "latest" -> whileCompacted(client, topic + "-compacted");
+            case "latest" -> whileCompacted(client, topic + "-compacted", 86_400_000);
+            case "purged" -> whileCompacted(client, topic + "-purged", 0);
             case "times", "describe" -> step(client, feature, topic);
             case "groups" -> step(client, "groups", group);
             case "delete" -> orElse(step(client, "delete", topic, group), "delete", topic, group);
@@ -148,8 +156,8 @@ class RealClientsTest {
     }
 
     /** Reads from the start, from the middle of a gathered batch, and from the last record. */
-    private static Outcome whileCompacted(RealClient client, String topic) throws Exception {
-        try (CompactedTopic compacted = new CompactedTopic(cluster, topic)) {
+    private static Outcome whileCompacted(RealClient client, String topic, long retentionMs) throws Exception {
+        try (CompactedTopic compacted = new CompactedTopic(cluster, topic, retentionMs)) {
             return IntStream.of(0, 1_700, CompactedTopic.LAST)
                     .mapToObj(from -> step(
                             client,

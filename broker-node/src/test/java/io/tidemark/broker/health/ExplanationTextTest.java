@@ -3,7 +3,13 @@ package io.tidemark.broker.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.core.replica.Explanation;
+import io.tidemark.broker.core.replica.SettledBound;
 import io.tidemark.broker.partition.LogScrub;
+import io.tidemark.broker.storage.compaction.Backlog;
+import io.tidemark.broker.storage.compaction.CompactionStatus;
+import io.tidemark.broker.storage.log.Removables;
+import io.tidemark.broker.storage.log.SealedLog;
+import io.tidemark.broker.storage.log.Settling;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Absences;
@@ -13,8 +19,11 @@ import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("core")
 class ExplanationTextTest {
@@ -37,6 +46,28 @@ class ExplanationTextTest {
 
     private final Absences absences = new Departures(ZoneOffset.UTC).in(ClusterImage.EMPTY);
 
+    /** G1.35: broker 2 is in the ISR and catches up by itself, broker 3 is not. The horizon is at 1,000 ms. */
+    @ParameterizedTest
+    @CsvSource({
+        "999, -1, 3,",
+        "1000, -1, 2,",
+        "1000, -1, -1,",
+        "1000, -1, 3, start that broker",
+        "999, 7, -1,",
+        "1000, 7, -1, the records at offset 7 are damaged or too large to unpack",
+        "1000, 7, 1, the records at offset 7 are damaged or too large to unpack"
+    })
+    void overdueTombstonesAreWarnedOfIfSomebodyMustAct(long nowMs, long obstacle, int holder, String words) {
+        Settling settling = new Settling(nowMs, 5, 5, new Removables(80, 9, 1_000, 1_000), 0, obstacle);
+        Backlog backlog = new Backlog(1, 100, 0, 0, SealedLog.Limit.ACTIVE_SEGMENT, -1, 0, 0.5, settling, false);
+
+        Optional<String> warning = RemovalText.warning(
+                new CompactionStatus(backlog, null, null, null), new SettledBound(5, holder), state);
+
+        assertThat(warning.isPresent()).isEqualTo(words != null);
+        warning.ifPresent(text -> assertThat(text).contains(words));
+    }
+
     /** B24. */
     @Test
     void whyAndHealthSayWhichBrokerIsSlowSinceWhenAndByWhat() {
@@ -50,8 +81,16 @@ class ExplanationTextTest {
                 null,
                 List.of(new Explanation.Slow(3, "it needed 120 ms", 7_000, 1_000, 5_000)));
         Explanation why = new Explanation(1, state, 0, 500, 500, leadership, null, null);
-        Standing standing =
-                new Standing(why, null, false, false, null, null, new LogScrub.Status(null, List.of(), 0, 0), null);
+        Standing standing = new Standing(
+                why,
+                null,
+                false,
+                false,
+                null,
+                null,
+                SettledBound.UNKNOWN,
+                new LogScrub.Status(null, List.of(), 0, 0),
+                null);
         PartitionWarnings warnings = new PartitionWarnings(30_000);
 
         warnings.leader("t-0", why);

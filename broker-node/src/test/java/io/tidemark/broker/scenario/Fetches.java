@@ -194,7 +194,8 @@ final class Fetches {
         FetchPosition present = follower.replica().fetchPosition(new MonoTime(cluster.now()));
         long at = present == null ? -1 : present.offset();
         int epoch = present == null ? -1 : present.leaderEpoch();
-        FetchPosition position = new FetchPosition(-1, command.integer("le", epoch), command.number("at", at), -1, 0);
+        FetchPosition position =
+                new FetchPosition(-1, command.integer("le", epoch), command.number("at", at), -1, 0, 0);
         List<ByteBuffer> batches = command.arguments().size() > 1 ? RecordText.batches(command.argument(1)) : List.of();
         EpochAndOffset diverging = command.has("diverging")
                 ? Words.history(command.option("diverging", "")).entries().get(0)

@@ -7,6 +7,7 @@ import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.PartitionState;
@@ -30,6 +31,7 @@ final class Checks implements Controllers.Observer {
             boolean paused,
             long logStart,
             long firstDirty,
+            Settlement settlement,
             long stableOffset,
             long highWatermark,
             long logEnd) {}
@@ -146,6 +148,7 @@ final class Checks implements Controllers.Observer {
                 host.paused(),
                 replica.logStart(),
                 host.log().cleaned().firstDirty(),
+                host.log().cleaned().settlement(),
                 host.stableOffset(),
                 host.highWatermark(),
                 replica.logEnd());

@@ -153,6 +153,7 @@ final class CommittedReader {
                     .toList();
             checkRecords(batches, aborted, to);
             checkAbortedList(aborted, from, to);
+            checkMarkersOf(aborted, batches, from, to);
         }
         offset = to;
     }
@@ -197,14 +198,14 @@ final class CommittedReader {
         }
     }
 
-    /** T3.12. A replica may know a transaction from a later batch on, or not at all, if its first ones are deleted. */
+    /** T3.12. A replica may know a transaction from a later batch on, or not at all, if its first ones are gone. */
     private void checkAbortedList(List<Entry> aborted, long from, long to) {
         List<Entry> rest = new ArrayList<>(aborted);
         for (TransactionScan.Span span : scan.spans()) {
             if (!span.aborted() || span.marker < from || span.first() >= to) {
                 continue;
             }
-            if (span.first() < scan.highestStart()) {
+            if (span.first() < Math.max(scan.highestStart(), scan.highestPurged())) {
                 span.batches.forEach(batch -> rest.remove(new Entry(span.producerId, batch.base())));
             } else if (!rest.remove(new Entry(span.producerId, span.first()))) {
                 throw breach("aborted list", "gets " + aborted + " up to " + to + ", without " + span);
@@ -215,6 +216,22 @@ final class CommittedReader {
         rest.removeIf(entry -> !scan.intact() && entry.firstOffset() < scan.highestStart());
         if (!rest.isEmpty()) {
             throw breach("aborted list", "gets " + rest + " up to " + to + ", which a scan does not find");
+        }
+    }
+
+    /** G1.13: a consumer that waits in vain for a marker drops the later transactions of that producer too. */
+    private void checkMarkersOf(List<Entry> aborted, List<RecordBatch> batches, long from, long to) {
+        for (Entry entry : aborted) {
+            TransactionScan.Span span = scan.spanAt(entry.firstOffset());
+            if (span != null
+                    && span.producerId == entry.producerId()
+                    && span.aborted()
+                    && span.marker >= from
+                    && span.marker < to
+                    && batches.stream()
+                            .noneMatch(batch -> batch.isControlBatch() && batch.baseOffset() == span.marker)) {
+                throw breach("aborted list", "gets " + entry + ", but not the marker of " + span);
+            }
         }
     }
 

@@ -134,7 +134,10 @@ final class Convergence {
             }
             first = batches;
             if (sim.compacts(host.name().topic())) {
-                sim.compactedAway += sim.checks().history(state.id()).compaction.lastRecordsStay(sim.machine(id), host);
+                CompactionChecks.Gone gone =
+                        sim.checks().history(state.id()).compaction.check(sim.machine(id), host);
+                sim.compactedAway += gone.records();
+                sim.purged += gone.tombstonesAndMarkers();
             }
         }
     }

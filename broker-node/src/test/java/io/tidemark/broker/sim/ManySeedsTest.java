@@ -69,6 +69,20 @@ class ManySeedsTest {
         assertThat(removed).as("records that compaction has removed").isGreaterThan(1_000);
     }
 
+    /** G0.1, G1.30 to G1.35. */
+    @Test
+    void tombstonesAndMarkersGoAndNothingReturns() {
+        long purged = 0;
+        for (long seed = Mix.SETTLED_FROM; seed < Mix.SETTLED_FROM + SEEDS_A_BLOCK; seed++) {
+            Simulation simulation = errors.watch(seed);
+            assertThat(simulation.run(0).breach())
+                    .as("scripts/dev/sim.sh --seed %d", seed)
+                    .isNull();
+            purged += simulation.purged;
+        }
+        assertThat(purged).as("tombstones and markers that are gone").isGreaterThan(100);
+    }
+
     /** B26, B27, together with slow replicas, transactions and compaction. */
     @Test
     void restoredSnapshotsLoseNothingSilently() {

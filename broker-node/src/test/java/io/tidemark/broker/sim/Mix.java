@@ -7,9 +7,13 @@ package io.tidemark.broker.sim;
  * @param slow true if machines become slow, and leaders look for slow replicas
  * @param compacted true if the topics of the clients are compacted
  * @param snapshots true if copies of running brokers are restored
+ * @param decays true if bits flip in cold segments
  */
-record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapshots) {
+record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapshots, boolean decays) {
     static final long FIRST_SEED = 7_000_000_000L;
+
+    /** From this seed on, all topics are compacted, and tombstones and markers go from the start. */
+    static final long SETTLED_FROM = 8_000_000_000L;
 
     /** Returns null for the seeds below {@link #FIRST_SEED}. */
     static Mix of(long seed) {
@@ -17,7 +21,12 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
             return null;
         }
         Chance chance = new Chance(seed * 0xD1B54A32D192ED03L).fork();
-        return new Mix(chance.oneIn(2), chance.oneIn(2), chance.oneIn(2), chance.oneIn(2));
+        if (seed < SETTLED_FROM) {
+            return new Mix(chance.oneIn(2), chance.oneIn(2), chance.oneIn(2), chance.oneIn(2), false);
+        }
+        return chance.oneIn(4)
+                ? new Mix(false, false, true, false, true)
+                : new Mix(chance.oneIn(6), chance.oneIn(2), true, chance.oneIn(2), false);
     }
 
     /** Adapts the drawn profile to these features. Transactions replace most other clients in two of three seeds. */

@@ -58,6 +58,10 @@ final class PartitionHistory {
 
     private long end;
     private PartitionState state;
+
+    /** The brokers that have had a replica in every state so far. */
+    private final Set<Integer> throughout = new HashSet<>();
+
     private final TreeMap<Integer, Boolean> underMinIsr = new TreeMap<>();
     private final Map<Integer, Long> epochsSince = new HashMap<>();
     private final Map<Integer, Integer> leaders = new HashMap<>();
@@ -108,10 +112,18 @@ final class PartitionHistory {
 
     void committed(PartitionState newer, long now) {
         underMinIsr.put(newer.partitionEpoch(), newer.underMinIsr());
+        if (state == null) {
+            throughout.addAll(newer.replicas());
+        }
+        throughout.retainAll(newer.replicas());
         if (state == null || newer.leaderEpoch() > state.leaderEpoch()) {
             epochsSince.put(newer.leaderEpoch(), now);
         }
         state = newer;
+    }
+
+    Set<Integer> replicasThroughout() {
+        return throughout;
     }
 
     /**

@@ -396,7 +396,7 @@ public final class Process {
             every(
                     chance.between(200, 3_000),
                     () -> loops().forEach(loop -> loop.post(() -> List.copyOf(loop.hosts())
-                            .forEach(host -> host.compaction().offerTo(cleaner, SegmentLog.NO_CLOCK)))));
+                            .forEach(host -> host.compaction().offerTo(cleaner, sim.wallMs())))));
         }
         if (sim.decays()) {
             Decay decay = new Decay(

@@ -58,7 +58,7 @@ record Profile(
 
     private static final Set<Fault> DAMAGE = EnumSet.of(Fault.OLDER_COPY, Fault.CUT_LOG);
 
-    static Profile of(Chance chance, boolean smallSegments) {
+    static Profile of(Chance chance, boolean smallSegments, long deleteRetentionMs) {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (Fault fault : EnumSet.complementOf(EnumSet.copyOf(DAMAGE))) {
             if (chance.oneIn(2)) {
@@ -74,7 +74,7 @@ record Profile(
         LogSettings log = new LogSettings(
                 new LogSettings.Segments(segment, 86_400_000L),
                 new LogSettings.Retention(-1, retention),
-                new LogSettings.Compaction(0.2, 0, Long.MAX_VALUE),
+                new LogSettings.Compaction(0.2, 0, Long.MAX_VALUE, deleteRetentionMs, true),
                 1 << 20,
                 new LogSettings.IndexSpacing(256, 1024),
                 new LogSettings.Disk(new LogSettings.Flush(flush, Long.MAX_VALUE, Long.MAX_VALUE), hot, synced),

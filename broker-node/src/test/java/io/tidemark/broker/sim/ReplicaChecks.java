@@ -48,8 +48,8 @@ final class ReplicaChecks {
         long exposedTo;
         int ledIn = -1;
 
-        /** The first dirty offset and the partition epoch with which the compacted log was last checked. */
-        List<Long> checkedAt = List.of();
+        /** The first dirty offset, the settlement and the partition epoch with which the compacted log was last checked. */
+        List<Object> checkedAt = List.of();
 
         /** When the controllers started the epoch in which the replica leads. */
         long ledSince;
@@ -109,6 +109,7 @@ final class ReplicaChecks {
     /** Checks the log after each round, after each truncation, and whenever the ISR changes. */
     private void compacted(Process process, PartitionHost host, Known one, PartitionHistory history) {
         PartitionState state = host.replica().state();
+        history.compaction.settles(process.id(), host, history);
         boolean incomplete = host.replica().logEnd() < host.log().cleaned().completeFrom();
         if (incomplete && host.replica().leads()) {
             history.compaction.incompleteLeader(host.replica().logEnd());
@@ -116,10 +117,13 @@ final class ReplicaChecks {
         if (state == null || incomplete || host.paused()) {
             return;
         }
-        List<Long> now = List.of(host.log().cleaned().firstDirty(), sim.brief() ? 0L : state.partitionEpoch());
+        List<Object> now = List.of(
+                host.log().cleaned().firstDirty(),
+                host.log().cleaned().settlement(),
+                sim.brief() ? 0L : state.partitionEpoch());
         if (!now.equals(one.checkedAt)) {
             one.checkedAt = now;
-            history.compaction.lastRecordsStay(process.machine(), host);
+            history.compaction.check(process.machine(), host);
         }
     }
 

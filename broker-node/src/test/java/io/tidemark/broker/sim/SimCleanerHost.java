@@ -25,6 +25,11 @@ record SimCleanerHost(Simulation sim, Process process, Chance chance, int longes
     }
 
     @Override
+    public boolean settles() {
+        return sim.settles();
+    }
+
+    @Override
     public Cleaner.Limits limits() {
         return new Cleaner.Limits(1024, chance.oneIn(4) ? 400 : 1 << 20, Double.MAX_VALUE);
     }

@@ -93,7 +93,14 @@ final class Simulation {
     /** The number of records that compaction has removed from the logs at the end of the run. */
     long compactedAway;
 
+    /** The number of tombstones and markers among them. */
+    long purged;
+
     private final long seed;
+
+    /** The time from which the brokers settle their logs, as after the metadata level was raised. */
+    private final long settlesFrom;
+
     /** Null unless the seed draws its features. */
     private final Mix mix;
 
@@ -148,7 +155,10 @@ final class Simulation {
                         this,
                         plot == null ? TransactionProfile.of(chance.fork()) : TransactionProfile.of(plot),
                         chance.fork());
-        Profile drawn = Profile.of(chance.fork(), compacts() || decays());
+        Chance removal = new Chance(seed * 0xA24BAED4963EE407L).fork();
+        this.settlesFrom = seed < Mix.SETTLED_FROM && removal.oneIn(3) ? removal.delay(1, 2 * healAt) : 0;
+        long deleteRetentionMs = removal.oneIn(3) ? 0 : removal.between(1, 3_000);
+        Profile drawn = Profile.of(chance.fork(), compacts() || decays(), deleteRetentionMs);
         if (mix != null) {
             drawn = mix.adapt(drawn, chance.fork());
         } else {
@@ -209,8 +219,12 @@ final class Simulation {
         return decays() ? seed % 2 == 1 : seed >= COMPACTED_FROM && !slows();
     }
 
+    boolean settles() {
+        return queue.now() >= settlesFrom;
+    }
+
     boolean decays() {
-        return seed >= DECAY_FROM && seed < SLOW_FROM;
+        return mix != null ? mix.decays() : seed >= DECAY_FROM && seed < SLOW_FROM;
     }
 
     boolean slows() {

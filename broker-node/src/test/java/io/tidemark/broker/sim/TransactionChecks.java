@@ -227,6 +227,7 @@ final class TransactionChecks {
         Stability now = new Stability(host.replica().logStart(), host.highWatermark(), host.stableOffset());
         TransactionScan scan = scan(host);
         scan.startsAt(now.logStart());
+        scan.purgedTo(host.log().cleaned().settlement().purgedTo());
         long most = now.highWatermark();
         long least = 0;
         if (scan.intact()) {
@@ -234,9 +235,12 @@ final class TransactionChecks {
             most = Math.min(
                     most,
                     scan.firstUnstable(
-                            now.logStart(), compactedTo, host.replica().logEnd()));
+                            now.logStart(),
+                            compactedTo,
+                            scan.highestPurged(),
+                            host.replica().logEnd()));
             boolean knowsAll = !host.paused() && scan.highestStart() == 0;
-            least = knowsAll ? Math.min(most, scan.firstUnstable(0, 0, now.highWatermark())) : 0;
+            least = knowsAll ? Math.min(most, scan.firstUnstable(0, 0, 0, now.highWatermark())) : 0;
         }
         if (now.stableOffset() > most || now.stableOffset() < least) {
             throw new Violation(

@@ -1,6 +1,7 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,8 +68,14 @@ final class TransactionScan {
     private long end;
     private int losses;
 
+    /** True once the log has a batch that an old client had sent to a deleted topic of the same name. */
+    private boolean hasStray;
+
     /** The highest log start offset of any replica so far: a replica need not know of the batches below it. */
     private long highestStart;
+
+    /** The highest offset below which any replica may have removed markers and the batches of aborted transactions. */
+    private long highestPurged;
 
     TransactionScan(TransactionChecks checks, PartitionHistory history, LogName name) {
         this.checks = checks;
@@ -125,6 +132,11 @@ final class TransactionScan {
             }
             span.batches.add(batch);
             LongStream.range(batch.base(), batch.next()).forEach(offset -> byOffset.put(offset, span));
+            // Without an epoch for each transaction, only the deleted log could have recognised the batch as a retry.
+            hasStray |= !owner.newClient
+                    && owner.run != null
+                    && owner.run.complete
+                    && owner.spans.keySet().stream().anyMatch(this::isPredecessor);
             checks.dataExposed(this, owner, span);
         } else if (content instanceof BatchContent.End marker) {
             Span span = open.remove(batch.producer());
@@ -138,9 +150,14 @@ final class TransactionScan {
         }
     }
 
-    /** True unless the topic was deleted or an unclean election has lost records. */
+    private boolean isPredecessor(PartitionId other) {
+        TransactionScan earlier = checks.scan(other);
+        return earlier != null && earlier != this && earlier.name.equals(name);
+    }
+
+    /** True unless the topic was deleted, an unclean election has lost records, or a stray batch has arrived. */
     boolean intact() {
-        return history.losses() == 0 && !history.deleted();
+        return history.losses() == 0 && !history.deleted() && !hasStray;
     }
 
     List<Span> spans() {
@@ -161,6 +178,14 @@ final class TransactionScan {
         return highestStart;
     }
 
+    long highestPurged() {
+        return highestPurged;
+    }
+
+    void purgedTo(long offset) {
+        highestPurged = Math.max(highestPurged, offset);
+    }
+
     void startsAt(long logStart) {
         highestStart = Math.max(highestStart, logStart);
     }
@@ -169,12 +194,13 @@ final class TransactionScan {
      * T3.9: returns the first offset from {@code logStart} on that has no exposed marker below {@code limit}.
      *
      * @param compactedTo below this offset, compaction may have turned committed batches into plain ones (G1.21)
+     * @param purgedTo below this offset, the batches of aborted transactions may be gone
      */
-    long firstUnstable(long logStart, long compactedTo, long limit) {
+    long firstUnstable(long logStart, long compactedTo, long purgedTo, long limit) {
         long stable = Long.MAX_VALUE;
         for (Span span : spans) {
             if (span.marker >= limit) {
-                long from = span.committed ? Math.max(logStart, compactedTo) : logStart;
+                long from = Math.max(logStart, span.committed ? compactedTo : purgedTo);
                 for (PartitionHistory.Batch batch : span.batches) {
                     stable = batch.base() >= from ? Math.min(stable, batch.base()) : stable;
                 }

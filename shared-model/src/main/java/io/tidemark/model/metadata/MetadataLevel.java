@@ -18,7 +18,8 @@ import java.util.TreeMap;
  *         the controller's clock in answers to heartbeats; reports of replicas that are out of service or damaged;
  *         hand-overs of slow leaders; merges of compacted segments
  * 3       ACLs, SCRAM credentials and client quotas; transactions
- * 4       the comparison of logs after the loss of a whole ISR
+ * 4       the comparison of logs after the loss of a whole ISR; settled offsets, and compacted logs without
+ *         tombstones, markers and transactional flags
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -63,6 +64,9 @@ public final class MetadataLevel {
 
     /** The newest elections of each partition, and proposals that hand a partition to a longer log (B26). */
     public static final int LOG_COMPARISON = 4;
+
+    /** Compaction that removes tombstones and markers (G1.30): an older replica would bring deleted keys back. */
+    public static final int SETTLED_OFFSETS = 4;
 
     private MetadataLevel() {}
 

@@ -7,6 +7,7 @@ import io.tidemark.broker.core.replica.FetchSessions;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
@@ -203,6 +204,7 @@ public final class FetchHandler implements ApiHandler {
     }
 
     private static List<FetchSession.Row> rows(FetchRequest request, boolean byId) {
+        boolean follower = request.isFromFollower();
         List<FetchSession.Row> rows = new ArrayList<>();
         for (FetchRequestData.FetchTopic topic : request.data().topics()) {
             for (FetchRequestData.FetchPartition partition : topic.partitions()) {
@@ -213,7 +215,8 @@ public final class FetchHandler implements ApiHandler {
                                 partition.partitionMaxBytes(),
                                 partition.currentLeaderEpoch(),
                                 partition.lastFetchedEpoch(),
-                                partition.logStartOffset())));
+                                partition.logStartOffset(),
+                                follower ? CompactionFields.settledTo(partition) : 0)));
             }
         }
         return rows;

@@ -1,11 +1,13 @@
 package io.tidemark.broker.api.records;
 
+import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.ReadSink;
 import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
@@ -39,6 +41,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     private PartitionHost host;
     /** See {@link ReadSink#settled}. Set before there is an outcome. */
     private boolean settled;
+
+    /** See {@link ReadSink#compacted}; null if that was not called. Set before there is an outcome. */
+    private CompactedTo compacted;
 
     /**
      * @param loop the loop of the partition
@@ -102,6 +107,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
                     want.offset(),
                     want.lastFetchedEpoch(),
                     want.logStart(),
+                    want.settledTo(),
                     session.clock(),
                     record);
         }
@@ -118,6 +124,11 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     @Override
     public void settled() {
         settled = true;
+    }
+
+    @Override
+    public void compacted(CompactedTo told) {
+        compacted = fetch.request().version() >= CompactionFields.FIRST_VERSION ? told : null;
     }
 
     @Override
@@ -138,6 +149,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         }
         FetchResponseData.PartitionData row = FetchAnswer.row(partition, Errors.NONE, highWatermark, logStart);
         row.setLastStableOffset(stableOffset);
+        if (compacted != null) {
+            CompactionFields.add(row, compacted);
+        }
         for (int i = 0; i < aborted.size(); i++) {
             row.abortedTransactions()
                     .add(new FetchResponseData.AbortedTransaction()
@@ -149,6 +163,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
             public void run() {
                 if (settled) {
                     fetch.settled();
+                }
+                if (compacted != null) {
+                    partition.offers(compacted.bound());
                 }
                 fetch.found(partition, row, slice, limit, more, added);
             }

@@ -2,6 +2,7 @@ package io.tidemark.broker.core.replica;
 
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.OffsetRange;
+import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 
@@ -34,6 +35,14 @@ public sealed interface Effect {
 
     /** Record durably that the log is complete only if it ends at or above {@code offset} (G1.37). */
     record StoreCompleteFrom(long offset) implements Effect {
+        @Override
+        public boolean waits() {
+            return true;
+        }
+    }
+
+    /** Record this settlement durably, before batches of the leader are appended (G1.33). */
+    record StoreSettlement(Settlement settlement) implements Effect {
         @Override
         public boolean waits() {
             return true;

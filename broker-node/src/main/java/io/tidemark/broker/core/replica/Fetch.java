@@ -14,6 +14,7 @@ public sealed interface Fetch {
      * A fetch by a follower.
      *
      * @param logStart the follower's durable log start (R3.27)
+     * @param settledTo the follower's settled offset (G1.31)
      * @param clock of the follower's session, on which this fetch is recorded already
      * @param record false if a waiting fetch reads again: the follower's progress is not recorded a second time (R4.10)
      */
@@ -23,9 +24,22 @@ public sealed interface Fetch {
             long offset,
             int lastFetchedEpoch,
             long logStart,
+            long settledTo,
             SessionClock clock,
             boolean record)
-            implements Fetch {}
+            implements Fetch {
+        /** Creates a fetch of a follower that has settled nothing. */
+        public OfFollower(
+                int replicaId,
+                int leaderEpoch,
+                long offset,
+                int lastFetchedEpoch,
+                long logStart,
+                SessionClock clock,
+                boolean record) {
+            this(replicaId, leaderEpoch, offset, lastFetchedEpoch, logStart, 0, clock, record);
+        }
+    }
 
     /**
      * A fetch by a consumer.

@@ -5,5 +5,7 @@ package io.tidemark.broker.core.replica;
  * (B22).
  *
  * @param lastFetchedEpoch epoch of the record before {@code offset}, -1 for an empty log
+ * @param settledTo the settled offset of the log (G1.31)
  */
-public record FetchPosition(int leader, int leaderEpoch, long offset, int lastFetchedEpoch, long logStart) {}
+public record FetchPosition(
+        int leader, int leaderEpoch, long offset, int lastFetchedEpoch, long logStart, long settledTo) {}

@@ -56,6 +56,7 @@ public final class FetchSession {
         private long sentHighWatermark = -1;
         private long sentStableOffset = -1;
         private long sentLogStart = -1;
+        private long offeredBound;
         private boolean watched;
         /** True if the reader has sent its position and no read has passed that on to the partition yet. */
         private boolean told = true;
@@ -93,6 +94,14 @@ public final class FetchSession {
             sentLogStart = logStart;
         }
 
+        /** G1.31: a follower must learn of another settled bound, also in an idle partition. */
+        public void offers(long bound) {
+            if (bound != offeredBound) {
+                offeredBound = bound;
+                sentHighWatermark = -1;
+            }
+        }
+
         /** Makes the next successful answer count as a change (R4.31). */
         public void sentError() {
             sentHighWatermark = -1;
@@ -126,7 +135,8 @@ public final class FetchSession {
     }
 
     /** A reader's position in one partition. */
-    public record Want(long offset, int maxBytes, int leaderEpoch, int lastFetchedEpoch, long logStart) {}
+    public record Want(
+            long offset, int maxBytes, int leaderEpoch, int lastFetchedEpoch, long logStart, long settledTo) {}
 
     /** A row of a request: a partition to add, or a new position in a known one. */
     public record Row(Name name, Want want) {}

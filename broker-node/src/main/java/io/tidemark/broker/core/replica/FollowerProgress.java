@@ -27,6 +27,9 @@ final class FollowerProgress {
     private long end = UNKNOWN;
     /** Log start that the follower last reported; -1 if unknown. */
     private long logStart = UNKNOWN;
+    /** Settled offset that the follower last reported; 0 if unknown (G1.31). */
+    private long settledTo;
+
     /** Leader's log end offset at the previous fetch; -1 if unknown. */
     private long leaderEndAtLastFetch = UNKNOWN;
     /** Receipt time of the last fetch that named this partition, monotonic milliseconds. */
@@ -51,7 +54,7 @@ final class FollowerProgress {
             .thenComparingLong(said -> said.session.lastFetchMs());
 
     /** The last position of this partition in one session. */
-    private record Said(SessionClock session, long end, long logStart, long leaderEnd, long fetchMs) {}
+    private record Said(SessionClock session, long end, long logStart, long settledTo, long leaderEnd, long fetchMs) {}
 
     FollowerProgress(int id) {
         this.id = id;
@@ -65,6 +68,16 @@ final class FollowerProgress {
     long logStart() {
         settle();
         return logStart;
+    }
+
+    long settledTo() {
+        settle();
+        return settledTo;
+    }
+
+    /** Called after {@link #fetched}, with the settled offset of that fetch. */
+    void settledTo(long offset) {
+        settledTo = offset;
     }
 
     boolean seen() {
@@ -131,7 +144,7 @@ final class FollowerProgress {
             if (elsewhere.size() == MOST_ELSEWHERE) {
                 elsewhere.remove(Collections.min(elsewhere, LEAST_LIKELY_IN_USE));
             }
-            elsewhere.add(new Said(session, end, logStart, leaderEndAtLastFetch, lastFetchMs));
+            elsewhere.add(new Said(session, end, logStart, settledTo, leaderEndAtLastFetch, lastFetchMs));
         }
     }
 
@@ -143,9 +156,10 @@ final class FollowerProgress {
         Said last = Collections.max(elsewhere, Comparator.comparingLong(said -> said.session.lastFetchMs()));
         if (last.session.lastFetchMs() > session.lastFetchMs()) {
             elsewhere.remove(last);
-            elsewhere.add(new Said(session, end, logStart, leaderEndAtLastFetch, lastFetchMs));
+            elsewhere.add(new Said(session, end, logStart, settledTo, leaderEndAtLastFetch, lastFetchMs));
             end = last.end;
             logStart = last.logStart;
+            settledTo = last.settledTo;
             leaderEndAtLastFetch = last.leaderEnd;
             lastFetchMs = last.fetchMs;
             session = last.session;
@@ -204,6 +218,7 @@ final class FollowerProgress {
     void reset(boolean inIsr, long nowMs) {
         end = UNKNOWN;
         logStart = UNKNOWN;
+        settledTo = 0;
         leaderEndAtLastFetch = UNKNOWN;
         lastFetchMs = NEVER;
         lastCaughtUpMs = inIsr ? nowMs : NEVER;

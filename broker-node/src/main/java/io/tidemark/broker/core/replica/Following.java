@@ -3,6 +3,7 @@ package io.tidemark.broker.core.replica;
 import io.tidemark.broker.core.replica.ReplicaEvent.FetchedBatch.Shape;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.List;
  * <pre>
  *   (start)     --compacted log is incomplete--------&gt; Truncating (G1.37)
  *   Fetching    --answer with records----------------&gt; Fetching at the new end (R6.11, R6.15)
+ *   Fetching    --the leader has purged too far------&gt; Truncating fully (G1.33)
  *   Fetching    --answer diverges--------------------&gt; Truncating (R6.30, B27)
  *   Fetching    --the same, this log should lead-----&gt; Fetching with a claim, once (B26)
  *   Fetching    --OFFSET_OUT_OF_RANGE----------------&gt; Asking (R6.35)
@@ -113,7 +115,13 @@ final class Following {
             return null;
         }
         int epoch = claim == null ? log.epochs().latestEpoch() : claimEpoch;
-        return new FetchPosition(state.leader(), state.leaderEpoch(), askedOffset(), epoch, log.storedStart());
+        return new FetchPosition(
+                state.leader(),
+                state.leaderEpoch(),
+                askedOffset(),
+                epoch,
+                log.storedStart(),
+                log.settlement().settledTo());
     }
 
     private long askedOffset() {
@@ -139,6 +147,9 @@ final class Following {
                 toldMs = nowMs;
                 if (answer.diverging().isUndefined()) {
                     confirmed = true;
+                    if (answer.compacted().bound() != log.bound().offset()) {
+                        log.bound(new SettledBound(answer.compacted().bound(), -1));
+                    }
                     append(answer, nowMs, effects);
                 } else {
                     diverged(answer.diverging(), answer.logStart(), effects);
@@ -199,8 +210,8 @@ final class Following {
                 truncate(first.baseOffset(), "our end lies inside the leader's batch", effects);
                 return;
             }
-            if (i == 0) {
-                noteCompacted(answer, effects);
+            if (i == 0 && !admitted(answer, effects)) {
+                return;
             }
             int epoch = first.epoch();
             Check.that(
@@ -235,15 +246,44 @@ final class Following {
         }
     }
 
-    /** G1.37: the leader has removed records only for later ones below its high watermark. */
-    private void noteCompacted(ReplicaEvent.FetchAnswered answer, Effects effects) {
-        for (int i = 0; i < answer.batches().size(); i++) {
-            if (answer.batches().get(i).shape() == Shape.THINNED
-                    && answer.highWatermark() > Math.max(log.end(), log.completeFrom())) {
-                log.completeFrom(answer.highWatermark());
-                effects.add(new Effect.StoreCompleteFrom(answer.highWatermark()));
+    /** G1.33: prepares the log for compacted batches. Returns false if it has to start over instead. */
+    private boolean admitted(ReplicaEvent.FetchAnswered answer, Effects effects) {
+        long completeFrom = completeFrom(answer);
+        if (completeFrom <= log.end()) {
+            return true;
+        }
+        Settlement leader = answer.compacted().settlement();
+        // A swap may change it at any time, and must not be undone.
+        Settlement own = log.settlement();
+        Settlement settlement = own.copying(leader, log.logStart(), log.end());
+        if (settlement == null) {
+            String reason = String.format(
+                    "broker %d has removed tombstones or markers up to offset %d, and this log ends at %d",
+                    state.leader(), leader.purgedTo(), log.end());
+            phase = Phase.TRUNCATING;
+            effects.sayAlways("copying the whole log again, so that no deleted record returns: %s", reason);
+            effects.add(new Effect.TruncateFully(Math.max(answer.logStart(), log.logStart()), reason));
+            return false;
+        }
+        if (completeFrom > log.completeFrom()) {
+            log.completeFrom(completeFrom);
+            effects.add(new Effect.StoreCompleteFrom(completeFrom));
+        }
+        if (!settlement.equals(own)) {
+            effects.add(new Effect.StoreSettlement(settlement));
+        }
+        return true;
+    }
+
+    /** G1.37: a leader that does not tell has removed records only for later ones below its high watermark. */
+    private static long completeFrom(ReplicaEvent.FetchAnswered answer) {
+        long told = answer.compacted().completeFrom();
+        for (int i = 0; told == 0 && i < answer.batches().size(); i++) {
+            if (answer.batches().get(i).shape() == Shape.THINNED) {
+                return answer.highWatermark();
             }
         }
+        return told;
     }
 
     void written(long end, Effects effects) {

@@ -19,6 +19,7 @@ import java.util.Map;
  *   written, not yet synced   followers notified
  *   log start stored          deletions
  *   fetch of a follower       its progress, deletions, joiners, high watermark, answer
+ *   settlement due            settled bound, followers notified
  *   claim of a follower       longer log
  *   tick                      timeouts, slow replicas, shrink, hand-over, resend, high watermark, joiners, report
  *   leadership ends           waiting requests fail
@@ -223,7 +224,12 @@ final class Leading {
         if (fetch.record()) {
             FollowerProgress follower = leader.followers().get(fetch.replicaId());
             long before = follower.end();
+            long settledBefore = follower.settledTo();
             follower.fetched(fetch.offset(), fetch.logStart(), log.writtenEnd(), nowMs, fetch.clock());
+            follower.settledTo(fetch.settledTo());
+            if (fetch.settledTo() != settledBefore) {
+                reviewBound(effects);
+            }
             deletions.answerReached(effects);
             proposals.proposeJoiners(nowMs, effects);
             if (follower.end() != before) {
@@ -233,6 +239,15 @@ final class Leading {
             }
         }
         return reads.allowed(fetch);
+    }
+
+    /** G1.31. A bound that is out of date loses nothing: each replica guards its own log (G1.33). */
+    void reviewBound(Effects effects) {
+        long before = log.bound().offset();
+        log.bound(SettledBound.of(leader));
+        if (log.bound().offset() != before) {
+            watchers.newsForFollowers(effects);
+        }
     }
 
     ReadVerdict consumerFetch(Fetch.OfConsumer fetch, long nowMs) {

@@ -3,7 +3,9 @@ package io.tidemark.broker.core.replica;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
+import io.tidemark.model.Settlement;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Tracks the offsets of the log as the replica knows them. Invariant: storedStart <= logStart <= highWatermark <= end
@@ -33,6 +35,12 @@ final class LogView {
 
     /** While the log ends below this offset, it lacks records that compaction has removed for later ones (G1.37). */
     private long completeFrom;
+
+    /** See {@link Replica#settlement}. */
+    private Supplier<Settlement> settlement = () -> Settlement.NONE;
+
+    /** Of the present leader epoch. */
+    private SettledBound bound = SettledBound.UNKNOWN;
 
     /** See {@link Replica#firstUnstable}. */
     private LongUnaryOperator firstUnstable = offset -> Long.MAX_VALUE;
@@ -114,6 +122,22 @@ final class LogView {
 
     void completeFrom(long offset) {
         completeFrom = offset;
+    }
+
+    Settlement settlement() {
+        return settlement.get();
+    }
+
+    void settlement(Supplier<Settlement> ofLog) {
+        settlement = ofLog;
+    }
+
+    SettledBound bound() {
+        return bound;
+    }
+
+    void bound(SettledBound lowest) {
+        bound = lowest;
     }
 
     boolean incomplete() {

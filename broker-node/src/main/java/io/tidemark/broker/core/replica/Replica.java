@@ -4,10 +4,12 @@ import io.tidemark.model.Check;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Decides what one replica of a partition does: a state machine from (state, event, now) to (state, effects).
@@ -68,6 +70,11 @@ public final class Replica {
      */
     public void firstUnstable(LongUnaryOperator ofLog) {
         log.firstUnstable(ofLog);
+    }
+
+    /** Sets, before the first event, the source of the settlement that the log has stored (G1.30). */
+    public void settlement(Supplier<Settlement> ofLog) {
+        log.settlement(ofLog);
     }
 
     public Effects step(MonoTime time, ReplicaEvent event) {
@@ -167,6 +174,10 @@ public final class Replica {
         } else if (event instanceof ReplicaEvent.TransactionsRebuilt) {
             effects.add(new Effect.HighWatermarkMoved(log.highWatermark()));
             watchers.markMoved(effects);
+        } else if (event instanceof ReplicaEvent.SettlementDue) {
+            if (leading != null) {
+                leading.reviewBound(effects);
+            }
         } else if (event instanceof ReplicaEvent.RepairEnded) {
             damage.repairEnded(state, now, effects);
         } else if (event instanceof ReplicaEvent.RepairOrdered order) {
@@ -229,6 +240,7 @@ public final class Replica {
     }
 
     private void newLeaderEpoch(ReplicaEvent.MetadataChanged changed, long now, Effects effects) {
+        log.bound(SettledBound.UNKNOWN);
         Leading before = leading;
         if (leading != null) {
             leading.resign(effects);
@@ -406,6 +418,11 @@ public final class Replica {
     /** R3.17: retention may delete below this offset; 0 unless this replica leads. */
     public long retentionLimit() {
         return leading == null ? 0 : log.highWatermark();
+    }
+
+    /** G1.31: how far all replicas are settled, as the leader has last found or told. */
+    public SettledBound settledBound() {
+        return log.bound();
     }
 
     public EpochHistory epochs() {

@@ -65,6 +65,7 @@ public sealed interface ReplicaEvent {
      *
      * @param diverging where the leader's log diverges from this one, undefined if it does not
      * @param batches in the order of the answer; empty on error
+     * @param compacted how far the leader's log was compacted when it read them
      */
     record FetchAnswered(
             int leaderEpoch,
@@ -73,8 +74,21 @@ public sealed interface ReplicaEvent {
             EpochAndOffset diverging,
             long highWatermark,
             long logStart,
-            List<FetchedBatch> batches)
-            implements ReplicaEvent {}
+            List<FetchedBatch> batches,
+            CompactedTo compacted)
+            implements ReplicaEvent {
+        /** Creates the answer of a log that was never compacted. */
+        public FetchAnswered(
+                int leaderEpoch,
+                long offset,
+                ErrorCode error,
+                EpochAndOffset diverging,
+                long highWatermark,
+                long logStart,
+                List<FetchedBatch> batches) {
+            this(leaderEpoch, offset, error, diverging, highWatermark, logStart, batches, CompactedTo.NOTHING);
+        }
+    }
 
     /** One batch of a fetch answer: offsets, epoch, and its bytes as a range of the answer's records. */
     record FetchedBatch(long baseOffset, long lastOffset, int epoch, int from, int to, Shape shape) {
@@ -133,6 +147,9 @@ public sealed interface ReplicaEvent {
 
     /** The log has derived its transactions again or closed deleted ones, which may move the last stable offset. */
     record TransactionsRebuilt() implements ReplicaEvent {}
+
+    /** The cleaner looks at the log, or has settled it further (G1.31). */
+    record SettlementDue() implements ReplicaEvent {}
 
     /** The repair that an effect has started is over, with or without success. */
     record RepairEnded() implements ReplicaEvent {}

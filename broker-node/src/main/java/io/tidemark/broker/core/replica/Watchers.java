@@ -35,6 +35,11 @@ final class Watchers {
         if (consumers.length > 0) {
             effects.add(new Effect.Notify(consumers, true));
         }
+        newsForFollowers(effects);
+    }
+
+    /** Followers must learn something that can wait for a moment (B8). */
+    void newsForFollowers(Effects effects) {
         if (followers.length > 0) {
             effects.add(new Effect.Notify(followers, false));
         }

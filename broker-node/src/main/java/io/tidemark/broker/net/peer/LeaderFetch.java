@@ -6,6 +6,7 @@ import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Slices;
+import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.model.EpochAndOffset;
@@ -233,13 +234,15 @@ final class LeaderFetch {
                         id.topicId(),
                         topic -> new FetchRequestData.FetchTopic().setTopicId(new Uuid(topic.high(), topic.low())))
                 .partitions()
-                .add(new FetchRequestData.FetchPartition()
-                        .setPartition(id.partition())
-                        .setCurrentLeaderEpoch(position.leaderEpoch())
-                        .setFetchOffset(position.offset())
-                        .setLastFetchedEpoch(position.lastFetchedEpoch())
-                        .setLogStartOffset(position.logStart())
-                        .setPartitionMaxBytes(settings.partitionMaxBytes()));
+                .add(CompactionFields.withSettledTo(
+                        new FetchRequestData.FetchPartition()
+                                .setPartition(id.partition())
+                                .setCurrentLeaderEpoch(position.leaderEpoch())
+                                .setFetchOffset(position.offset())
+                                .setLastFetchedEpoch(position.lastFetchedEpoch())
+                                .setLogStartOffset(position.logStart())
+                                .setPartitionMaxBytes(settings.partitionMaxBytes()),
+                        position.settledTo()));
     }
 
     /** A partition may have gone meanwhile and come back as another one, which is fetched for itself. */
@@ -408,7 +411,8 @@ final class LeaderFetch {
                         diverging,
                         row.highWatermark(),
                         row.logStartOffset(),
-                        batches),
+                        batches,
+                        CompactionFields.compactedTo(row)),
                 records,
                 response::releaseFrame);
     }

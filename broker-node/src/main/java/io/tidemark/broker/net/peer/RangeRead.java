@@ -2,6 +2,7 @@ package io.tidemark.broker.net.peer;
 
 import io.tidemark.broker.core.replica.ReplicaEvent.FetchedBatch;
 import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.model.PartitionId;
 import java.nio.ByteBuffer;
@@ -89,7 +90,11 @@ final class RangeRead implements PeerCallback {
         }
         return size == 0
                 ? Copy.NONE
-                : new Copy(ByteBuffer.allocate(size).put(bytes.limit(size)).flip(), next, row.lastStableOffset());
+                : new Copy(
+                        ByteBuffer.allocate(size).put(bytes.limit(size)).flip(),
+                        next,
+                        row.lastStableOffset(),
+                        CompactionFields.compactedTo(row).settlement());
     }
 
     @Override

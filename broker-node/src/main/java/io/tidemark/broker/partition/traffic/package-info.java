@@ -1,2 +1,2 @@
-/** Counts what the loops of a broker transfer, for the metrics, and limits throttled replication. */
+/** Counts what the loops of a broker transfer, limits throttled replication, and encodes what replicas add to a Fetch. */
 package io.tidemark.broker.partition.traffic;

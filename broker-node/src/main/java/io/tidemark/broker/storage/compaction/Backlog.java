@@ -2,8 +2,10 @@ package io.tidemark.broker.storage.compaction;
 
 import com.google.common.math.LongMath;
 import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.RoundResult;
 import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.broker.storage.log.SealedSegment;
+import io.tidemark.broker.storage.log.Settling;
 import java.io.IOException;
 import java.util.Comparator;
 
@@ -15,6 +17,8 @@ import java.util.Comparator;
  * @param youngUntilMs wall clock at which the next segment reaches the minimum lag; -1 if {@code limit} holds it back
  * @param overdueMs how much longer than the maximum lag the oldest dirty record has waited; 0 if it has not
  * @param neededRatio the topic's {@code min.cleanable.dirty.ratio}
+ * @param settling null unless a round settles the log
+ * @param removal true if a round is due for the sake of tombstones and markers
  */
 public record Backlog(
         int segments,
@@ -24,7 +28,9 @@ public record Backlog(
         SealedLog.Limit limit,
         long youngUntilMs,
         long overdueMs,
-        double neededRatio) {
+        double neededRatio,
+        Settling settling,
+        boolean removal) {
     /** Overdue logs come first, then the dirtiest. */
     static final Comparator<Backlog> BY_URGENCY =
             Comparator.comparingLong(Backlog::overdueMs).thenComparingDouble(Backlog::ratio);
@@ -56,6 +62,12 @@ public record Backlog(
             }
             count++;
         }
+        Settling settling = log.settling();
+        // The last deletions in a topic without new records would never reach the dirty ratio.
+        boolean removal = settling != null
+                && count > 0
+                && (settling.removalDue(log.segments().get(count - 1).end())
+                        || dirty > 0 && settling.quietMs() > wanted.deleteRetentionMs());
         return new Backlog(
                 count,
                 clean,
@@ -64,7 +76,9 @@ public record Backlog(
                 log.limit(),
                 youngUntilMs,
                 overdueMs,
-                wanted.dirtyRatio());
+                wanted.dirtyRatio(),
+                settling,
+                removal);
     }
 
     /** The dirty share of the bytes that a round may compact, 0 to 1. */
@@ -73,11 +87,11 @@ public record Backlog(
     }
 
     public boolean due() {
-        return ratio() > neededRatio || overdueMs > 0;
+        return ratio() > neededRatio || overdueMs > 0 || removal;
     }
 
     /** Returns the backlog that a round has left of this one. */
-    Backlog after(CompactionStatus.Done round) {
+    Backlog after(CompactionStatus.Done round, RoundResult result) {
         return new Backlog(
                 segments,
                 round.bytesAfter(),
@@ -86,6 +100,8 @@ public record Backlog(
                 limit,
                 youngUntilMs,
                 0,
-                neededRatio);
+                neededRatio,
+                settling == null ? null : settling.after(result),
+                false);
     }
 }

@@ -22,6 +22,7 @@ public final class BatchBuilder {
     private long baseTimestamp;
     private long maxTimestamp;
     private int count;
+    private boolean hasHorizon;
 
     BatchBuilder() {}
 
@@ -45,6 +46,7 @@ public final class BatchBuilder {
         Check.that(record.open(header, copy, 0), "a batch that compaction has split can be unpacked");
         BatchBuilder builder = new BatchBuilder();
         builder.begin(offset);
+        builder.horizonOf(header);
         while (record.next()) {
             if (record.offset() >= offset && record.offset() < end) {
                 builder.add(record);
@@ -58,7 +60,20 @@ public final class BatchBuilder {
         baseTimestamp = -1;
         maxTimestamp = -1;
         count = 0;
+        hasHorizon = false;
         buffer.clear().position(BatchHeader.SIZE);
+    }
+
+    /** G1.11: sets the horizon, before the first record. It takes the place of the base timestamp. */
+    void horizon(long ms) {
+        hasHorizon = true;
+        baseTimestamp = ms;
+    }
+
+    void horizonOf(BatchHeader original) {
+        if (original.hasHorizon()) {
+            horizon(original.baseTimestamp());
+        }
     }
 
     long base() {
@@ -75,7 +90,7 @@ public final class BatchBuilder {
     }
 
     void add(RecordCursor record) {
-        if (count++ == 0) {
+        if (count++ == 0 && !hasHorizon) {
             baseTimestamp = record.timestamp();
         }
         maxTimestamp = Math.max(maxTimestamp, record.timestamp());
@@ -113,10 +128,12 @@ public final class BatchBuilder {
         return build(
                 end,
                 original.leaderEpoch(),
-                original.attributes(),
+                original.attributes() & ~BatchHeader.HORIZON | (hasHorizon ? BatchHeader.HORIZON : 0),
                 original.producerId(),
                 original.producerEpoch(),
-                original.hasProducerId() ? original.sequenceAt(base) : original.baseSequence());
+                original.hasProducerId() && !original.isControl()
+                        ? original.sequenceAt(base)
+                        : original.baseSequence());
     }
 
     private ByteBuffer build(long end, int epoch, int wanted, long producerId, short producerEpoch, int sequence)

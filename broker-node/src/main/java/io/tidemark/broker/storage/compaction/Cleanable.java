@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.compaction;
 
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.NewSegment;
+import io.tidemark.broker.storage.log.RoundResult;
 import io.tidemark.broker.storage.log.SealedLog;
 import java.util.function.Consumer;
 
@@ -21,8 +22,8 @@ public interface Cleanable {
      */
     void swap(NewSegment segment, long cleanedTo, Consumer<Boolean> then);
 
-    /** Moves the first dirty offset to the end of a round, and runs {@code then} on any thread. */
-    void roundEnded(SealedLog began, long end, Runnable then);
+    /** Moves the first dirty offset and the settled offset to the end of a round, and runs {@code then} on any thread. */
+    void roundEnded(SealedLog began, RoundResult result, Runnable then);
 
     /** Reports that the batch at this offset could not be read. */
     void damagedAt(long offset);

@@ -5,6 +5,7 @@ import io.tidemark.broker.storage.io.DamagedLogException;
 import io.tidemark.broker.storage.io.LogChangedException;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.NewSegment;
+import io.tidemark.broker.storage.log.RoundResult;
 import io.tidemark.broker.storage.log.SealedLog;
 import java.io.IOException;
 import java.util.Collections;
@@ -47,6 +48,9 @@ public final class Cleaner {
         default boolean mergesSegments() {
             return true;
         }
+
+        /** True if every replica has a version that knows settled offsets (G1.30). Any thread may call this. */
+        boolean settles();
     }
 
     /**
@@ -90,6 +94,11 @@ public final class Cleaner {
      */
     public void offer(Cleanable partition, SealedLog log, long wallMs) {
         host.after(0, () -> consider(partition, log, wallMs));
+    }
+
+    /** See {@link Host#settles}. */
+    public boolean settles() {
+        return host.settles();
     }
 
     /** True during a round. Called on the cleaner's thread. */
@@ -137,8 +146,9 @@ public final class Cleaner {
         if (round.done()) {
             CompactionStatus.Done done = round.summary(host.wallMs(), nowMs() - beganMs);
             LOG.info("[{}] {}", partition.name(), done.words());
-            partition.status(partition.status().with(done).with(chosen.backlog.after(done)));
-            partition.roundEnded(chosen.log, round.end(), () -> host.after(0, this::end));
+            RoundResult result = round.result();
+            partition.status(partition.status().with(done).with(chosen.backlog.after(done, result)));
+            partition.roundEnded(chosen.log, result, () -> host.after(0, this::end));
             return;
         }
         Limits limits = host.limits();

@@ -3,10 +3,13 @@ package io.tidemark.broker.storage.compaction;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.BatchReader;
+import io.tidemark.broker.storage.log.Gap;
 import io.tidemark.broker.storage.log.NewSegment;
 import io.tidemark.broker.storage.log.ProducerStates;
+import io.tidemark.broker.storage.log.RoundResult;
 import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.broker.storage.log.SealedSegment;
+import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +20,8 @@ import java.util.random.RandomGenerator;
  *
  * <pre>
  *   MARKING  --dirty part read, or table full-----&gt; PROBING the first segment
- *   PROBING  --no record falls out----------------&gt; PROBING the next segment; the file stays (G1.44)
- *   PROBING  --a record falls out-----------------&gt; WRITING this segment, behind the one before if both fit in a file
+ *   PROBING  --no batch changes-------------------&gt; PROBING the next segment; the file stays (G1.44)
+ *   PROBING  --a batch changes--------------------&gt; WRITING this segment, behind the one before if both fit in a file
  *   WRITING  --end of the segment-----------------&gt; PROBING the next segment
  *   PROBING  --no segment is left-----------------&gt; DONE
  * </pre>
@@ -40,6 +43,11 @@ public final class Round implements AutoCloseable {
     private final DiskRoom room;
     private final KeyTable keys;
     private final Sieve sieve;
+
+    /** Null unless the round settles the log. */
+    private final Purge purge;
+
+    private boolean skippedDamage;
     private Phase phase = Phase.MARKING;
     private boolean merges = true;
     private int current;
@@ -52,6 +60,9 @@ public final class Round implements AutoCloseable {
 
     private Gatherer gatherer;
 
+    /** The gaps that the reader steps over. The new segment covers them like removed records. */
+    private List<Gap> deletedDamage = List.of();
+
     /** The size that the file may reach, by the room on the disk when it was begun. */
     private long spareBytes;
 
@@ -59,7 +70,7 @@ public final class Round implements AutoCloseable {
     private long freedBytes;
 
     /**
-     * @param backlog of that log, with dirty bytes
+     * @param backlog of that log, with at least one segment
      * @param tableBytes most memory for keys
      * @param secrets must be unpredictable for clients
      */
@@ -68,7 +79,7 @@ public final class Round implements AutoCloseable {
         this.log = log;
         this.segments = log.segments().subList(0, backlog.segments());
         this.room = room;
-        while (segment().end() <= log.firstDirty()) {
+        while (current < segments.size() - 1 && segment().end() <= log.firstDirty()) {
             current++;
         }
         this.keys =
@@ -77,9 +88,13 @@ public final class Round implements AutoCloseable {
         if (producers.isEmpty()) {
             current = 0;
         }
+        this.purge = log.settling() == null
+                ? null
+                : new Purge(log.settling(), log.settings().compaction());
         this.sieve = new Sieve(
                 log,
                 keys,
+                purge,
                 producers.orElseGet(ProducerStates::new),
                 segments.get(segments.size() - 1).end());
     }
@@ -108,7 +123,7 @@ public final class Round implements AutoCloseable {
     }
 
     private void mark() throws IOException {
-        BatchHeader batch = segment().damaged() ? null : nextBatch();
+        BatchHeader batch = nextUnlessDamaged();
         if (batch == null) {
             moveTo(current + 1, Phase.MARKING);
         }
@@ -129,13 +144,13 @@ public final class Round implements AutoCloseable {
             phase = Phase.WRITING;
             return null;
         }
-        BatchHeader batch = segment().damaged() ? null : nextBatch();
+        BatchHeader batch = nextUnlessDamaged();
         if (batch == null) {
             NewSegment before = finish();
             moveTo(current + 1, Phase.PROBING);
             return before;
         }
-        if (sieve.removesFrom(batch, reader)) {
+        if (!deletedDamage.isEmpty() || sieve.changes(batch, reader)) {
             moveTo(current, Phase.WRITING);
         }
         return null;
@@ -179,6 +194,9 @@ public final class Round implements AutoCloseable {
         if (finished != null) {
             gatherer.coverTo(segments.get(current - 1).end());
             finished.finish();
+            if (purge != null) {
+                finished.takes(Settlement.purged(purge.purgedTo()));
+            }
             freedBytes -= finished.size();
             out = null;
             gatherer = null;
@@ -220,10 +238,23 @@ public final class Round implements AutoCloseable {
         return segments.get(current);
     }
 
+    private BatchHeader nextUnlessDamaged() throws IOException {
+        boolean damaged = log.awaitsRepair(segment());
+        skippedDamage |= damaged;
+        return damaged ? null : nextBatch();
+    }
+
     private BatchHeader nextBatch() throws IOException {
         if (reader == null) {
             sieve.enter(segment());
             reader = log.read(segment());
+            deletedDamage = log.deletedDamage(segment());
+        }
+        for (int i = 0; i < deletedDamage.size(); i++) {
+            Gap gap = deletedDamage.get(i);
+            if (gap.offsets().from() == reader.nextOffset()) {
+                reader.moveTo(gap.offsets().to(), gap.end());
+            }
         }
         BatchHeader batch = reader.next();
         ioBytes += batch == null ? 0 : batch.sizeInBytes();
@@ -273,12 +304,25 @@ public final class Round implements AutoCloseable {
                 Math.min(100, 100.0 * (at - first) / Math.max(1, end() - first)));
     }
 
-    /** Describes the round once it is done. */
-    CompactionStatus.Done summary(long atMs, long tookMs) {
-        long before = segments.stream()
+    /** Called once the round is done. */
+    public RoundResult result() {
+        if (purge == null) {
+            return new RoundResult(end(), false, null, sieve.unreadable());
+        }
+        boolean settled = log.settling().obstacle() < 0 && !skippedDamage && sieve.unreadable() < 0;
+        return new RoundResult(end(), settled, purge.left(bytesBefore() - freedBytes, end()), sieve.unreadable());
+    }
+
+    private long bytesBefore() {
+        return segments.stream()
                 .filter(segment -> segment.base() < end())
                 .mapToLong(SealedSegment::size)
                 .sum();
+    }
+
+    /** Describes the round once it is done. */
+    CompactionStatus.Done summary(long atMs, long tookMs) {
+        long before = bytesBefore();
         return new CompactionStatus.Done(
                 atMs,
                 tookMs,

@@ -10,8 +10,6 @@ import io.tidemark.broker.storage.log.SealedSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
-import java.util.HashSet;
-import java.util.Set;
 
 /**
  * Decides which records and batches survive one round. It first sees the batches of the dirty part in {@link #mark}, then
@@ -24,26 +22,35 @@ final class Sieve {
     private final RecordCursor record = new RecordCursor();
     private final BatchBuilder builder = new BatchBuilder();
 
-    /** The base offsets of the batches by which a retry of a producer is recognized (G1.14). */
-    private final Set<Long> lastOfProducers = new HashSet<>();
+    /** Null unless the round settles the log. Without it, all tombstones, markers and transactional flags stay. */
+    private final Purge purge;
 
     /** The survivors of the batch that {@link #judge} saw last, by their places in it. */
     private final BitSet survivors = new BitSet();
 
+    private NeededBatches needed;
     private AbortedBatches aborted;
-    private boolean tombstoneSurvives;
     private long survivingBytes;
     private int keylessInBatch;
+
+    private boolean tombstoneSurvives;
+
+    /** The offset of the last tombstone of that batch that goes; -1 if none does. */
+    private long lastPurged;
+
+    private long tombstoneBytes;
     private long keyless;
+    private long unreadable = -1;
     private long end;
 
     /**
      * @param producers as they were before the first batch that is marked
      * @param end the offset up to which the round compacts if all keys fit
      */
-    Sieve(SealedLog log, KeyTable keys, ProducerStates producers, long end) {
+    Sieve(SealedLog log, KeyTable keys, Purge purge, ProducerStates producers, long end) {
         this.log = log;
         this.keys = keys;
+        this.purge = purge;
         this.producers = producers;
         this.end = end;
     }
@@ -64,11 +71,19 @@ final class Sieve {
     /** Blocking: called before the batches of a segment are passed to any other method. */
     void enter(SealedSegment segment) throws IOException {
         aborted = new AbortedBatches(log.aborted(segment.base(), segment.end()));
+        if (purge != null) {
+            purge.enter(segment.base());
+        }
     }
 
     /** The number of records that were removed because they have no key (G1.12). */
     long keyless() {
         return keyless;
+    }
+
+    /** The offset of the last batch that was too large to unpack; -1 if there was none. */
+    long unreadable() {
+        return unreadable;
     }
 
     /** Notes the keys of a batch. Returns false if the table is full, so that the round ends in this batch (G1.42). */
@@ -85,89 +100,207 @@ final class Sieve {
         return true;
     }
 
-    /** Called after the last {@link #mark}. Later batches of a producer do not count: they may still be truncated. */
+    /** Called after the last {@link #mark}. */
     void marked() {
-        producers.forEach((id, state) -> {
-            if (log.knowsProducer(id)) {
-                state.batches().forEach(batch -> lastOfProducers.add(batch.firstOffset()));
-            }
-        });
+        needed = new NeededBatches(producers, log::knowsProducer);
     }
 
     /** G1.13: markers and aborted records are not read, so they replace no other records. */
     private boolean open(BatchHeader batch, BatchReader reader) throws IOException {
-        return batch.baseOffset() < end
-                && !batch.isControl()
-                && !aborted.contains(batch)
-                && record.open(batch, reader.bytes(), reader.at());
-    }
-
-    /** True if the round removes a record of the batch. */
-    boolean removesFrom(BatchHeader batch, BatchReader reader) throws IOException {
-        return hasAbortedRecords(batch) || open(batch, reader) && judge() < batch.count();
-    }
-
-    private boolean hasAbortedRecords(BatchHeader batch) {
-        return batch.baseOffset() < end && batch.count() > 0 && aborted.contains(batch);
-    }
-
-    /** Finds the survivors of the open batch, and returns their number. */
-    private int judge() {
-        survivors.clear();
-        tombstoneSurvives = false;
-        survivingBytes = 0;
-        keylessInBatch = 0;
-        for (int place = 0; record.next(); place++) {
-            if (record.offset() >= end || record.keyLength() >= 0 && !keys.isSuperseded(record)) {
-                survivors.set(place);
-                tombstoneSurvives |= record.isTombstone();
-                survivingBytes += record.contentLength();
-            } else if (record.keyLength() < 0) {
-                keylessInBatch++;
-            }
+        if (batch.baseOffset() >= end || batch.isControl() || aborted.contains(batch)) {
+            return false;
         }
-        record.rewind();
-        return survivors.cardinality();
+        boolean readable = record.open(batch, reader.bytes(), reader.at());
+        unreadable = readable ? unreadable : Math.max(unreadable, batch.baseOffset());
+        return readable;
+    }
+
+    /** True if the round must write the batch anew. */
+    boolean changes(BatchHeader batch, BatchReader reader) throws IOException {
+        if (isMarker(batch, reader)) {
+            return markerGoes(batch) || !batch.hasHorizon();
+        }
+        if (isAborted(batch)) {
+            return batch.count() > 0 || abortedBatchGoes(batch);
+        }
+        return open(batch, reader)
+                && (judge(batch) < batch.count() || losesFlag(batch) || needsHorizon(batch) || isLeftOver(batch));
+    }
+
+    /** G1.14: true for an empty batch that has stayed only for its producer, which no longer needs it. */
+    private boolean isLeftOver(BatchHeader batch) {
+        return purge != null && batch.count() == 0 && batch.hasProducerId() && mayDissolve(batch);
     }
 
     /** Passes the survivors of a batch to the new segment. */
     void sweep(BatchHeader batch, BatchReader reader, Gatherer out) throws IOException {
-        if (hasAbortedRecords(batch)) {
-            // The header stays: every replica derives the same aborted transactions, however far it has compacted.
-            builder.begin(batch.baseOffset());
-            out.keep(batch, builder.buildAs(batch), 0);
-            return;
-        }
-        if (!open(batch, reader)) {
+        if (isMarker(batch, reader)) {
+            sweepMarker(batch, reader, out);
+        } else if (isAborted(batch)) {
+            sweepAborted(batch, out);
+        } else if (open(batch, reader)) {
+            sweepRecords(batch, reader, out);
+        } else {
             out.keep(batch, reader.bytes(), reader.at());
-            return;
         }
-        int count = judge();
+    }
+
+    // ---- transactions ----
+
+    private boolean isMarker(BatchHeader batch, BatchReader reader) {
+        return purge != null && batch.baseOffset() < end && EndMarker.of(batch, reader.bytes(), reader.at()) != null;
+    }
+
+    /** Counts a marker that has to wait. */
+    private boolean markerGoes(BatchHeader marker) {
+        if (needed.contains(marker)) {
+            return false;
+        }
+        boolean goes = purge.takes(marker);
+        if (!goes) {
+            purge.stays(marker, marker.sizeInBytes());
+        }
+        return goes;
+    }
+
+    private void sweepMarker(BatchHeader marker, BatchReader reader, Gatherer out) throws IOException {
+        if (markerGoes(marker)) {
+            purge.removed(marker.baseOffset());
+            out.dissolve(marker);
+        } else if (marker.hasHorizon()) {
+            out.keep(marker, reader.bytes(), reader.at());
+        } else {
+            record.open(marker, reader.bytes(), reader.at());
+            record.next();
+            builder.begin(marker.baseOffset());
+            builder.horizon(purge.horizonMs(marker));
+            builder.add(record);
+            out.keep(marker, builder.buildAs(marker), 0);
+        }
+    }
+
+    private boolean isAborted(BatchHeader batch) {
+        return batch.baseOffset() < end && aborted.contains(batch);
+    }
+
+    private boolean abortedBatchGoes(BatchHeader batch) {
+        return purge != null && purge.covers(batch);
+    }
+
+    /**
+     * The header stays as long as any replica may have the records. So every replica derives the aborted transaction,
+     * and knows the outcome of such records if a repair brings them.
+     */
+    private void sweepAborted(BatchHeader batch, Gatherer out) throws IOException {
+        boolean goes = abortedBatchGoes(batch);
+        if (goes) {
+            purge.removed(batch.lastOffset());
+        }
+        if (goes && mayDissolve(batch)) {
+            out.dissolve(batch);
+        } else {
+            builder.begin(batch.baseOffset());
+            out.keep(batch, builder.buildAs(goes ? batch.withoutTransaction() : batch), 0);
+        }
+    }
+
+    /** G1.13: a committed record that has no transactional flag needs no marker. */
+    private boolean losesFlag(BatchHeader batch) {
+        return purge != null && batch.isTransactional();
+    }
+
+    // ---- records ----
+
+    /** Finds the survivors of the open batch, and returns their number. Counts tombstones that have to wait. */
+    private int judge(BatchHeader batch) {
+        survivors.clear();
+        survivingBytes = 0;
+        keylessInBatch = 0;
+        tombstoneSurvives = false;
+        lastPurged = -1;
+        tombstoneBytes = 0;
+        for (int place = 0; record.next(); place++) {
+            if (survives(batch)) {
+                survivors.set(place);
+                survivingBytes += record.contentLength();
+                if (record.isTombstone()) {
+                    tombstoneSurvives = true;
+                    tombstoneBytes += record.contentLength();
+                }
+            }
+        }
+        record.rewind();
+        if (purge != null && tombstoneSurvives) {
+            boolean alone = tombstoneBytes == survivingBytes;
+            purge.stays(batch, tombstoneBytes + (alone ? BatchHeader.SIZE : 0));
+        }
+        return survivors.cardinality();
+    }
+
+    private boolean survives(BatchHeader batch) {
+        if (record.offset() >= end) {
+            return true;
+        } else if (record.keyLength() < 0) {
+            keylessInBatch++;
+            return false;
+        } else if (keys.isSuperseded(record)) {
+            return false;
+        } else if (purge != null && record.isTombstone() && purge.takes(batch)) {
+            lastPurged = record.offset();
+            return false;
+        }
+        return true;
+    }
+
+    private boolean needsHorizon(BatchHeader batch) {
+        return purge != null
+                && tombstoneSurvives
+                && (!batch.hasHorizon() || purge.horizonMs(batch) != batch.baseTimestamp());
+    }
+
+    private void sweepRecords(BatchHeader original, BatchReader reader, Gatherer out) throws IOException {
+        int count = judge(original);
         keyless += keylessInBatch;
-        if (mayDissolve(batch, count) && survivingBytes <= out.mostBytes(batch) / 2) {
+        if (lastPurged >= 0) {
+            purge.removed(lastPurged);
+        }
+        BatchHeader batch = losesFlag(original) ? original.withoutTransaction() : original;
+        if (mayGather(batch, count) && survivingBytes <= out.mostBytes(batch) / 2) {
             out.dissolve(batch);
             for (int place = 0; place < survivors.length() && record.next(); place++) {
                 if (survivors.get(place)) {
                     out.add(batch, record);
                 }
             }
-        } else if (count == batch.count()) {
-            out.keep(batch, reader.bytes(), reader.at());
+        } else if (count < batch.count() || needsHorizon(batch)) {
+            out.keep(batch, rebuilt(batch), 0);
+        } else if (losesFlag(original)) {
+            ByteBuffer copy =
+                    ByteBuffer.allocate(batch.sizeInBytes()).put(0, reader.bytes(), reader.at(), batch.sizeInBytes());
+            batch.seal(copy);
+            out.keep(batch, copy, 0);
         } else {
-            out.keep(batch, thinned(batch), 0);
+            out.keep(batch, reader.bytes(), reader.at());
         }
+    }
+
+    private boolean mayDissolve(BatchHeader batch) {
+        return batch.nextOffset() <= end && !needed.contains(batch);
     }
 
     /** G1.21. */
-    private boolean mayDissolve(BatchHeader batch, int count) {
-        if (batch.nextOffset() > end || batch.hasProducerId() && lastOfProducers.contains(batch.baseOffset())) {
-            return false;
-        }
-        return count == 0 || !tombstoneSurvives && (batch.attributes() & ~RecordCursor.CODEC_BITS) == 0;
+    private boolean mayGather(BatchHeader batch, int count) {
+        int others = batch.attributes() & ~(RecordCursor.CODEC_BITS | BatchHeader.HORIZON);
+        return mayDissolve(batch) && (count == 0 || !tombstoneSurvives && others == 0);
     }
 
-    private ByteBuffer thinned(BatchHeader batch) throws IOException {
+    private ByteBuffer rebuilt(BatchHeader batch) throws IOException {
         builder.begin(batch.baseOffset());
+        if (needsHorizon(batch)) {
+            builder.horizon(purge.horizonMs(batch));
+        } else if (tombstoneSurvives) {
+            builder.horizonOf(batch);
+        }
         for (int place = 0; record.next(); place++) {
             if (survivors.get(place)) {
                 builder.add(record);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * Lists the aborted transactions of one log in the order of their markers (T3.12, T3.15). The newest ones are in
@@ -25,6 +26,9 @@ public final class AbortedTransactions {
     private final PartitionId log;
     private final OffsetIndex index;
     private final List<AbortedTransaction> recent;
+
+    /** No search finds a transaction with a marker below this offset: the marker may be gone, and so are its records. */
+    private final LongSupplier forgottenBelow;
     /** The highest offset from which a search has missed entries in the index; -1 if none has. Copies share it. */
     private final AtomicLong missedFrom;
     /** The marker offset of the newest entry that is not in memory; -1 if there is none. */
@@ -33,18 +37,20 @@ public final class AbortedTransactions {
     private long storedTo;
 
     /** @param newestStored the marker offset of the newest entry, which the index has; -1 if there is none */
-    AbortedTransactions(PartitionId log, OffsetIndex index, long newestStored) {
-        this(log, index, new ArrayList<>(), new AtomicLong(-1), newestStored);
+    AbortedTransactions(PartitionId log, OffsetIndex index, LongSupplier forgottenBelow, long newestStored) {
+        this(log, index, forgottenBelow, new ArrayList<>(), new AtomicLong(-1), newestStored);
     }
 
     private AbortedTransactions(
             PartitionId log,
             OffsetIndex index,
+            LongSupplier forgottenBelow,
             List<AbortedTransaction> recent,
             AtomicLong missedFrom,
             long newestOld) {
         this.log = log;
         this.index = index;
+        this.forgottenBelow = forgottenBelow;
         this.recent = recent;
         this.missedFrom = missedFrom;
         this.newestOld = newestOld;
@@ -56,19 +62,24 @@ public final class AbortedTransactions {
 
     /** Returns the list as it is now, for searches on another thread. */
     public AbortedTransactions copy() {
-        return new AbortedTransactions(log, index, List.copyOf(recent), missedFrom, newestOld);
+        long forgotten = forgottenBelow.getAsLong();
+        return new AbortedTransactions(log, index, () -> forgotten, List.copyOf(recent), missedFrom, newestOld);
     }
 
     // ---- searches ----
 
     /** True if {@link #recentBetween} can search from this offset on. */
     public boolean inMemory(long from) {
-        return from > newestOld;
+        return known(from) > newestOld;
+    }
+
+    private long known(long from) {
+        return Math.max(from, forgottenBelow.getAsLong());
     }
 
     /** Like {@link #between}, but looks at the entries in memory only, and does not block. */
     public List<AbortedTransaction> recentBetween(long from, long to) {
-        int first = firstAtOrAbove(from);
+        int first = firstAtOrAbove(known(from));
         if (first == recent.size()) {
             return List.of();
         }
@@ -84,11 +95,12 @@ public final class AbortedTransactions {
      */
     public List<AbortedTransaction> between(long from, long to) throws IOException {
         List<AbortedTransaction> found = new ArrayList<>();
-        for (long next = from; next <= newestOld; ) {
+        long start = known(from);
+        for (long next = start; next <= newestOld; ) {
             List<AbortedTransaction> page = index.aborted(log, next, newestOld + 1, PAGE);
             next = endOfChain(page, next);
             if (next < 0) {
-                missedFrom.accumulateAndGet(from, Math::max);
+                missedFrom.accumulateAndGet(start, Math::max);
                 throw new IncompleteIndexException(from);
             }
             if (collect(page, to, found)) {
@@ -141,7 +153,7 @@ public final class AbortedTransactions {
 
     /** True if a search at or above {@code offset} has missed an entry. Below, retention has deleted the entries. */
     boolean incompleteFrom(long offset) {
-        return missedFrom.get() >= offset;
+        return missedFrom.get() >= known(offset);
     }
 
     // ---- the index ----

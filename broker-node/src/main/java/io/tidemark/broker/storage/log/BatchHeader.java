@@ -40,6 +40,9 @@ public record BatchHeader(
 
     private static final int CONTROL = 0x20;
 
+    /** The attribute of a batch whose base timestamp is the horizon of its tombstones or its marker (G1.11). */
+    public static final int HORIZON = 0x40;
+
     /** Reads the header at the absolute index {@code at}; the buffer must have 61 bytes there. Validates nothing. */
     public static BatchHeader read(ByteBuffer buffer, int at) {
         return new BatchHeader(
@@ -172,6 +175,28 @@ public record BatchHeader(
 
     public boolean isTransactional() {
         return (attributes & TRANSACTIONAL) != 0;
+    }
+
+    /** Returns this header without the transactional flag; its checksum is that of the original. */
+    public BatchHeader withoutTransaction() {
+        return new BatchHeader(
+                baseOffset,
+                sizeInBytes,
+                leaderEpoch,
+                magic,
+                crc,
+                (short) (attributes & ~TRANSACTIONAL),
+                lastOffsetDelta,
+                baseTimestamp,
+                maxTimestamp,
+                producerId,
+                producerEpoch,
+                baseSequence,
+                count);
+    }
+
+    public boolean hasHorizon() {
+        return (attributes & HORIZON) != 0;
     }
 
     public boolean isControl() {

@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.log;
 
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
  */
 public final class CleanedLog {
     final Completeness completeness;
+    final SettlementFile settled;
     private final PartitionId id;
     private final SegmentList segments;
     private final OffsetIndex index;
@@ -22,19 +24,29 @@ public final class CleanedLog {
     /** The number of repairs, each of which may bring records that a running round has not seen. */
     private int repairs;
 
+    /** The offset of the last batch that a round could not unpack; -1 if none is known. */
+    private long unreadable = -1;
+
+    /** The log end offset at the last look of the cleaner, and the wall clock when it first had that. */
+    private long quietAt = -1;
+
+    private long quietSinceMs;
+
     CleanedLog(
             PartitionId id,
             SegmentList segments,
             OffsetIndex index,
             LogReader reader,
             FlushProgress flushes,
-            Completeness completeness) {
+            Completeness completeness,
+            SettlementFile settled) {
         this.flushes = flushes;
         this.id = id;
         this.segments = segments;
         this.index = index;
         this.reader = reader;
         this.completeness = completeness;
+        this.settled = settled;
     }
 
     /** The offset at which the last round ended (G1.3); 0 before the first. Any thread may call this. */
@@ -67,13 +79,54 @@ public final class CleanedLog {
         if (offset > end) {
             completeness.copies(end, offset);
         } else {
+            settled.cutAt(end);
             completeness.reset(end);
         }
     }
 
+    /** Any thread may call this. */
+    public Settlement settlement() {
+        return settled.settlement();
+    }
+
+    /** See {@link Settlement#forgottenBelow}. Any thread may call this. */
+    long forgottenBelow() {
+        return settlement().forgottenBelow();
+    }
+
+    /** Blocking: stores the settlement with which the log takes its leader's batches (G1.33). */
+    public void copies(Settlement changed) throws IOException {
+        settled.store(changed, Removables.unseenFrom(0));
+    }
+
+    /**
+     * Lets a round over these segments settle the log, and purge it below the bound (G1.30).
+     *
+     * @param nowMs wall clock
+     */
+    public void allowSettling(SealedLog sealed, long bound, long nowMs) {
+        if (sealed.logEnd != quietAt) {
+            quietAt = sealed.logEnd;
+            quietSinceMs = nowMs;
+        }
+        long obstacle = sealed.segments().stream()
+                .filter(sealed::awaitsRepair)
+                .mapToLong(SealedSegment::base)
+                .findFirst()
+                .orElse(unreadable >= segments.first().base() ? unreadable : -1);
+        Settlement now = settlement();
+        sealed.settles(new Settling(
+                nowMs, now.settledTo(), now.removableTo(bound), settled.removables(), nowMs - quietSinceMs, obstacle));
+    }
+
+    /** True while the log is not synced up to the settled offset that it has taken over: no {@link #swap} may purge it. */
+    public boolean copyAwaitsSync() {
+        return settlement().settledTo() > flushes.recoveryPoint();
+    }
+
     /**
      * Returns the task that puts a finished segment in the place of its originals. Returns nothing if the log was cut
-     * since the round began (G1.55), or if one of the originals has left it.
+     * since the round began (G1.55), if one of the originals has left it, or if a deleted record could return (G3.5).
      *
      * @param cleanedTo the records that replace the removed ones are below this offset, and so are their markers
      */
@@ -81,9 +134,14 @@ public final class CleanedLog {
         boolean current = replacement.generation == reader.generation()
                 && replacement.originals.stream().allMatch(original -> segments.holding(original.base()) == original);
         long synced = flushes.recoveryPoint();
+        // The settlement of a log that is still being copied is that of the leader, and only a fetch changes it.
+        boolean admitted = copyAwaitsSync()
+                ? settlement().and(replacement.settlement).equals(settlement())
+                : settlement().admits(replacement.settlement);
         List<Segment> unsynced = cleanedTo > synced ? List.copyOf(segments.from(synced)) : List.of();
-        return current
-                ? Optional.of(new SegmentSwap(id, segments, index, completeness, replacement, cleanedTo, unsynced))
+        return current && admitted
+                ? Optional.of(
+                        new SegmentSwap(id, segments, index, completeness, settled, replacement, cleanedTo, unsynced))
                 : Optional.empty();
     }
 
@@ -96,11 +154,28 @@ public final class CleanedLog {
         segments.replace(swap.replacement.originals, swap.replacement.summary(), swap.replacement.gaps, beside);
     }
 
-    /** G1.54: called when all swaps of a round are completed. */
-    public void roundEnded(SealedLog began, long end) {
-        if (began.generation == reader.generation() && began.repairs == repairs) {
-            firstDirty = end;
+    /** G1.54: called when all swaps of a round are completed. Returns true if {@link #settle} must follow. */
+    public boolean roundEnded(SealedLog began, RoundResult result) {
+        if (began.generation != reader.generation() || began.repairs != repairs) {
+            return false;
         }
+        firstDirty = result.end();
+        unreadable = Math.max(unreadable, result.unreadable());
+        return result.left() != null;
+    }
+
+    /** G1.31: stores the result of a round. Run it like a swap, on a thread that may block. */
+    public void settle(RoundResult result) throws IOException {
+        if (result.settled()) {
+            completeness.cleans(result.end());
+        }
+        settled.store(result.settled() ? settlement().afterRound(result.end()) : settlement(), result.left());
+    }
+
+    /** Blocking: called after the log was cut at this offset (G1.34). */
+    void cutAt(long end) throws IOException {
+        settled.cutAt(end);
+        unreadable = unreadable < end ? unreadable : -1;
     }
 
     /** G3.5: called after a repair from {@code offset} on, whose source may have kept records that are superseded. */

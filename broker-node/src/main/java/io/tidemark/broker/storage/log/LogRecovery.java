@@ -130,6 +130,15 @@ public final class LogRecovery {
         }
         guard.beforeCut(synced, Math.max(logStart, end));
         SegmentLog.Bounds bounds = new SegmentLog.Bounds(Math.min(logStart, end), end, synced);
+        Completeness completeness = new Completeness(disk, segments.directory(), Math.min(end, known.highWatermark()));
+        SettlementFile settled = new SettlementFile(disk, segments.directory(), completeness.completeFrom());
+        settled.cutAt(end);
+        long lowest =
+                Math.max(settled.settlement().settledTo(), settled.settlement().purgedTo());
+        if (completeness.completeFrom() < lowest) {
+            // Its file was damaged or lost. Followers learn of the settlement only below this offset.
+            completeness.cleans(lowest);
+        }
         SegmentLog log = new SegmentLog(
                 id,
                 segments,
@@ -138,7 +147,8 @@ public final class LogRecovery {
                 guard,
                 settings,
                 bounds,
-                new Completeness(disk, segments.directory(), Math.min(end, known.highWatermark())));
+                completeness,
+                settled);
         if (logStart > end) {
             // Records up to logStart were deleted, and a crash took all records above it: no readable record is left.
             log.truncateFullyAndStartAt(logStart);

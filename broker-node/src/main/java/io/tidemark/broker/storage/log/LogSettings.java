@@ -20,7 +20,7 @@ public record LogSettings(
     public static final LogSettings DEFAULTS = new LogSettings(
             new Segments(1 << 30, 7 * DAY_MS),
             new Retention(7 * DAY_MS, -1),
-            new Compaction(0.5, 0, Long.MAX_VALUE),
+            new Compaction(0.5, 0, Long.MAX_VALUE, DAY_MS, true),
             1_048_588,
             new IndexSpacing(4096, 65_536),
             new Disk(new Flush(64L << 20, Long.MAX_VALUE, Long.MAX_VALUE), 32L << 20, false),
@@ -63,10 +63,13 @@ public record LogSettings(
      * @param dirtyRatio a round is due when more than this share of the bytes is new since the last one (0 .. 1)
      * @param minLagMs a segment waits until its newest record is this old
      * @param maxLagMs a round is due when a record has waited this long
+     * @param deleteRetentionMs a tombstone stays for this long after the first round that has met it (G1.11)
+     * @param keepsMarkers false if a marker need not wait for that time, too
      */
-    public record Compaction(double dirtyRatio, long minLagMs, long maxLagMs) {
+    public record Compaction(
+            double dirtyRatio, long minLagMs, long maxLagMs, long deleteRetentionMs, boolean keepsMarkers) {
         public Compaction {
-            check(dirtyRatio >= 0 && dirtyRatio <= 1 && minLagMs >= 0 && maxLagMs >= 1);
+            check(dirtyRatio >= 0 && dirtyRatio <= 1 && minLagMs >= 0 && maxLagMs >= 1 && deleteRetentionMs >= 0);
         }
     }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,11 +36,11 @@ public final class LogTransactions {
     private long replayedTo;
 
     /** @param producers the index has all transactions that were aborted before these states */
-    LogTransactions(PartitionId id, OffsetIndex index, ProducerStates producers) {
+    LogTransactions(PartitionId id, OffsetIndex index, LongSupplier forgottenBelow, ProducerStates producers) {
         this.id = id;
         this.index = index;
         this.producers = producers;
-        this.aborted = new AbortedTransactions(id, index, producers.newestAborted());
+        this.aborted = new AbortedTransactions(id, index, forgottenBelow, producers.newestAborted());
     }
 
     // ---- replay ----
@@ -48,13 +49,21 @@ public final class LogTransactions {
      * Blocking: returns the state at the log end offset {@code end}: that of the newest valid snapshot, updated with
      * the batches behind it (R5.35, T3.16, T3.17).
      */
-    static LogTransactions replay(PartitionId id, SegmentList segments, OffsetIndex index, long end, long highWatermark)
+    static LogTransactions replay(
+            PartitionId id,
+            SegmentList segments,
+            OffsetIndex index,
+            LongSupplier forgottenBelow,
+            long end,
+            long highWatermark)
             throws IOException {
         long first = segments.first().base();
         Optional<OffsetIndex.Snapshot> snapshot = startOfReplay(id, segments, index, end);
         Optional<ProducerStates> kept = snapshot.flatMap(found -> ProducerStates.fromBytes(found.states()));
-        LogTransactions state = new LogTransactions(id, index, kept.orElseGet(ProducerStates::new));
+        LogTransactions state = new LogTransactions(id, index, forgottenBelow, kept.orElseGet(ProducerStates::new));
         state.replayedTo = kept.isPresent() ? snapshot.get().offset() : first;
+        // G1.13: the markers of these transactions may be gone.
+        state.producers.closeDeletedTransactions(forgottenBelow.getAsLong(), state.replayedTo);
         state.highWatermarkMoved(Math.min(highWatermark, end));
         // The index keeps the order of writes: a crash that undoes this deletion also undoes all later snapshots.
         index.deleteAborted(id, state.replayedTo, Long.MAX_VALUE);
@@ -67,6 +76,8 @@ public final class LogTransactions {
             }
         }
         state.replayTo(end, segments);
+        state.producers.closeDeletedTransactions(forgottenBelow.getAsLong(), end);
+        state.producers.unstable().forgetBelow(state.highWatermark);
         return state;
     }
 

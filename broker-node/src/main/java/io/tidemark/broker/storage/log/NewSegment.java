@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.log;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import io.tidemark.model.Check;
+import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,6 +29,9 @@ public final class NewSegment {
     final MemoryIndex index = new MemoryIndex();
     /** Damage that a repair has left as it is. */
     final List<Gap> gaps = new ArrayList<>();
+
+    /** How the batches of this file change the settlement of the log. */
+    Settlement settlement = Settlement.NEUTRAL;
 
     private final Disk disk;
     private final Disk.File file;
@@ -60,6 +64,11 @@ public final class NewSegment {
         originals.add(original.segment);
         originalsEnd = original.end();
         originalsMs = Math.max(originalsMs, original.agesFromMs());
+    }
+
+    /** Called if batches come from another replica, or if a round has purged them (G1.32, G3.5). */
+    public void takes(Settlement batches) {
+        settlement = settlement.and(batches);
     }
 
     /** Appends the batch that {@code bytes} has at the index {@code at}. */

@@ -67,6 +67,16 @@ public final class PartitionFiles implements AutoCloseable {
         return Completeness.storedIn(disk, directory);
     }
 
+    /** The offset below which the log has at most one record of each key (G1.30). */
+    public long settledTo() throws IOException {
+        return SettlementFile.storedIn(disk, directory).settledTo();
+    }
+
+    /** The offset below which the log may lack tombstones and markers (G1.30). */
+    public long purgedTo() throws IOException {
+        return SettlementFile.storedIn(disk, directory).purgedTo();
+    }
+
     /** Reads the headers of the batches that end above {@code from}. */
     public BatchCursor batches(long from) {
         return new BatchCursor(segments, from);

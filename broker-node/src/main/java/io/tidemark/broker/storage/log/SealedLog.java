@@ -30,6 +30,7 @@ public final class SealedLog {
     final int generation;
 
     final int repairs;
+    final long logEnd;
 
     private final PartitionId id;
     private final SegmentList files;
@@ -40,10 +41,14 @@ public final class SealedLog {
     private final Set<Long> producers = new HashSet<>();
     private final AbortedTransactions aborted;
     private final long decidedTo;
-    private final long firstDirty;
+    private final long forgottenBelow;
+    private final long logStart;
+
     private final long logBytes;
     private Limit limit = Limit.ACTIVE_SEGMENT;
     private long limitOffset;
+    private long firstDirty;
+    private Settling settling;
 
     /** @param undecided the first offset of the oldest transaction whose outcome is not known for certain */
     SealedLog(SegmentLog log, OffsetIndex index, int generation, long highWatermark, long undecided) {
@@ -58,6 +63,9 @@ public final class SealedLog {
         this.aborted = log.transactions().aborted().copy();
         this.decidedTo = Math.min(highWatermark, log.logEndOffset());
         this.logBytes = log.sizeInBytes();
+        this.logEnd = log.logEndOffset();
+        this.logStart = log.logStartOffset();
+        this.forgottenBelow = log.cleaned().forgottenBelow();
         limitOffset = files.active().base();
         lower(highWatermark, Limit.HIGH_WATERMARK);
         lower(undecided, Limit.OPEN_TRANSACTION);
@@ -81,9 +89,35 @@ public final class SealedLog {
         }
     }
 
+    /** A log is settled further only by a round that reads all keys from its settled offset on. */
+    void settles(Settling terms) {
+        settling = terms;
+        firstDirty = terms.obstacle() < 0 ? terms.settledTo() : Math.max(firstDirty, terms.settledTo());
+    }
+
+    /** Null if a round keeps all tombstones, markers and transactional flags, as every version can read them. */
+    public Settling settling() {
+        return settling;
+    }
+
     /** In the order of their offsets, from the first of the log on; may be empty. */
     public List<SealedSegment> segments() {
         return Collections.unmodifiableList(segments);
+    }
+
+    /** Returns the damage of the first segment if all of it is below the log start offset, where no repair reaches it. */
+    public List<Gap> deletedDamage(SealedSegment segment) {
+        List<Gap> gaps = segment.gaps();
+        boolean deleted = segment == segments.get(0)
+                && gaps.stream()
+                        .map(Gap::offsets)
+                        .allMatch(range -> range.to() <= logStart && range.to() < segment.end());
+        return deleted ? gaps : List.of();
+    }
+
+    /** True if a round must leave the segment alone until it is repaired (G1.61). */
+    public boolean awaitsRepair(SealedSegment segment) {
+        return segment.damaged() && deletedDamage(segment).isEmpty();
     }
 
     public Limit limit() {
@@ -94,7 +128,7 @@ public final class SealedLog {
         return settings;
     }
 
-    /** The offset at which the last round of compaction ended. */
+    /** The offset from which on a round reads the keys. */
     public long firstDirty() {
         return firstDirty;
     }
@@ -121,9 +155,11 @@ public final class SealedLog {
 
     /** Blocking: the producers as they were at the base of a segment; empty if the index does not have them. */
     public Optional<ProducerStates> producersBefore(SealedSegment segment) throws IOException {
-        return index.newestSnapshot(id, segment.base())
+        Optional<ProducerStates> producers = index.newestSnapshot(id, segment.base())
                 .filter(snapshot -> snapshot.offset() == segment.base())
                 .flatMap(snapshot -> ProducerStates.fromBytes(snapshot.states()));
+        producers.ifPresent(states -> states.closeDeletedTransactions(forgottenBelow, segment.base()));
+        return producers;
     }
 
     /** Throws LogChangedException if the segment was deleted meanwhile. The caller closes the reader. */

@@ -69,7 +69,8 @@ public final class SegmentLog {
             CheckpointGuard guard,
             LogSettings settings,
             Bounds bounds,
-            Completeness completeness) {
+            Completeness completeness,
+            SettlementFile settled) {
         this.id = id;
         this.segments = segments;
         this.index = index;
@@ -83,8 +84,8 @@ public final class SegmentLog {
         this.logStart = bounds.logStart();
         this.rolls = new RollRule(id, segments.active());
         this.retention = new LogRetention(this, index, flushes);
-        this.cleaned = new CleanedLog(id, segments, index, reader, flushes, completeness);
-        this.transactions = new LogTransactions(id, index, new ProducerStates());
+        this.cleaned = new CleanedLog(id, segments, index, reader, flushes, completeness, settled);
+        this.transactions = noTransactions();
     }
 
     public PartitionId id() {
@@ -310,6 +311,15 @@ public final class SegmentLog {
     }
 
     /**
+     * T3.18: closes the open transactions whose records are all deleted or settled, since their markers may never come.
+     * Returns true if there was one.
+     */
+    public boolean closeForgottenTransactions(long storedLogStart) {
+        return producers()
+                .closeDeletedTransactions(Math.max(storedLogStart, cleaned.forgottenBelow()), stagedEndOffset());
+    }
+
+    /**
      * Blocking: derives the transactions from the batches again: from the first segment on if {@link #lacksAborted},
      * else from the newest snapshot on. No flush may be under way.
      */
@@ -430,6 +440,7 @@ public final class SegmentLog {
             }
             end = tail.end();
         }
+        cleaned.cutAt(end);
         return end;
     }
 
@@ -464,8 +475,9 @@ public final class SegmentLog {
         tail.moveTo(offset);
         logStart = offset;
         flushes.restartAt(offset);
-        transactions = new LogTransactions(id, index, new ProducerStates());
+        transactions = noTransactions();
         epochs.cut(EpochHistory.EMPTY);
+        cleaned.cutAt(0);
         cleaned.completeness.reset(0);
     }
 
@@ -564,7 +576,11 @@ public final class SegmentLog {
     }
 
     void replayTransactions(long highWatermark) throws IOException {
-        transactions = LogTransactions.replay(id, segments, index, tail.end(), highWatermark);
+        transactions = LogTransactions.replay(id, segments, index, cleaned::forgottenBelow, tail.end(), highWatermark);
+    }
+
+    private LogTransactions noTransactions() {
+        return new LogTransactions(id, index, cleaned::forgottenBelow, new ProducerStates());
     }
 
     SegmentList segments() {

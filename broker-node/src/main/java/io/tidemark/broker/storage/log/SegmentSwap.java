@@ -4,6 +4,7 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class SegmentSwap {
     private final SegmentList files;
     private final OffsetIndex index;
     private final Completeness completeness;
+    private final SettlementFile settled;
     private final long cleanedTo;
     /** The segments that may have unsynced batches below {@link #cleanedTo}. */
     private final List<Segment> unsynced;
@@ -40,6 +42,7 @@ public final class SegmentSwap {
             SegmentList files,
             OffsetIndex index,
             Completeness completeness,
+            SettlementFile settled,
             NewSegment replacement,
             long cleanedTo,
             List<Segment> unsynced) {
@@ -47,6 +50,7 @@ public final class SegmentSwap {
         this.files = files;
         this.index = index;
         this.completeness = completeness;
+        this.settled = settled;
         this.replacement = replacement;
         this.cleanedTo = cleanedTo;
         this.unsynced = unsynced;
@@ -58,6 +62,7 @@ public final class SegmentSwap {
         long base = replacement.base;
         SegmentSummary summary = replacement.summary();
         completeness.cleans(cleanedTo);
+        storeSettlement();
         for (Segment original : replacement.originals) {
             // G1.51: soon the name leads to no file, or to the new one.
             original.file();
@@ -70,6 +75,16 @@ public final class SegmentSwap {
         install(base, summary.endOffset());
         index.put(id, base, replacement.index.takeUnstored(summary.size(), 0));
         index.putSummary(id, base, summary);
+    }
+
+    /** The aborted transactions whose markers go must leave the index first: they would hide later committed ones. */
+    private void storeSettlement() throws IOException {
+        Settlement changed = settled.settlement().and(replacement.settlement);
+        boolean copied = replacement.settlement.settledTo() != Settlement.NEUTRAL.settledTo();
+        settled.store(changed, copied ? Removables.unseenFrom(0) : settled.removables());
+        if (replacement.settlement.purgedTo() > 0) {
+            index.deleteAborted(id, 0, changed.forgottenBelow());
+        }
     }
 
     private void install(long base, long end) throws IOException {

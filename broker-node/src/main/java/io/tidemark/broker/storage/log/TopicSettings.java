@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import java.util.function.BiConsumer;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * The configuration of a topic as its partitions use it. Each value comes from the first of these places that has one:
@@ -37,6 +38,9 @@ public record TopicSettings(
 
     /** The first release accepted a {@code segment.bytes} this small, and such a topic keeps its value. */
     private static final long LEAST_STORED_SEGMENT_BYTES = 14;
+
+    /** G1.64: a coordinator loads the whole active segment, which is never compacted. */
+    private static final long COORDINATORS_SEGMENT_BYTES = 4 << 20;
 
     /** Creates settings from the configuration file of a broker, which names no throttled replicas. */
     public TopicSettings(
@@ -108,7 +112,12 @@ public record TopicSettings(
         LogSettings.Compaction compaction = new LogSettings.Compaction(
                 reader.ratio("min.cleanable.dirty.ratio", usual.dirtyRatio()),
                 reader.number("min.compaction.lag.ms", usual.minLagMs()),
-                reader.number("max.compaction.lag.ms", usual.maxLagMs()));
+                reader.number("max.compaction.lag.ms", usual.maxLagMs()),
+                reader.number("delete.retention.ms", usual.deleteRetentionMs()),
+                !Topic.isInternal(topic));
+        if (Topic.isInternal(topic)) {
+            segmentBytes = Math.min(segmentBytes, COORDINATORS_SEGMENT_BYTES);
+        }
         if (cleanup.contains("compact")) {
             // G1.5: the active segment is never compacted.
             segmentMs = Math.min(segmentMs, compaction.maxLagMs());

@@ -88,7 +88,11 @@ public final class SegmentRepair {
         boolean fits = bytes.hasRemaining();
         for (int at = 0; fits && at < bytes.limit() && wanted < gapEnd(); ) {
             BatchHeader header = BatchHeader.read(bytes, at);
+            long from = wanted;
             fits = take(header, bytes.slice(at, header.sizeInBytes()), copy.cleanedTo());
+            if (fits) {
+                repaired.takes(copy.settlement().from(from));
+            }
             at += header.sizeInBytes();
         }
         if (!fits || wanted == gapEnd()) {

@@ -3,11 +3,17 @@ package io.tidemark.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.ReadSink;
 import io.tidemark.broker.storage.compaction.Cleaner;
 import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.log.CleanedLog;
+import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Settlement;
+import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.TopicState;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -63,6 +69,61 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
         assertThat(compactedAt(WRITTEN_MS + 501)).isEqualTo(2);
     }
 
+    /** G1.11, G1.32. */
+    @Test
+    void tombstoneOfASilentTopicGoesAfterItsRetention() {
+        deleteAKey();
+        assertThat(purgedAt(WRITTEN_MS + 499)).isZero();
+        assertThat(purgedAt(SegmentLog.NO_CLOCK)).isZero();
+        assertThat(purgedAt(WRITTEN_MS + 500)).isEqualTo(2);
+    }
+
+    /** G1.32. */
+    @Test
+    void tombstoneStaysWhileACoordinatorLoadsTheLog() {
+        deleteAKey();
+        load(0);
+        assertThat(purgedAt(WRITTEN_MS + 500)).isZero();
+        load(3);
+        assertThat(purgedAt(WRITTEN_MS + 500)).isEqualTo(2);
+    }
+
+    private void deleteAKey() {
+        topic = configured("cleanup.policy", "compact", "internal.segment.bytes", "1", "delete.retention.ms", "500");
+        write("a");
+        produce(
+                topic,
+                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(WRITTEN_MS, new byte[] {'a'}, null)));
+        write("b");
+        assertThat(compactedAt(WRITTEN_MS)).isEqualTo(2);
+    }
+
+    private void load(long offset) {
+        host().coordinator().read(host().state().leaderEpoch(), offset, 1, new ReadSink() {
+            @Override
+            public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
+                if (slice != null) {
+                    slice.release();
+                }
+            }
+
+            @Override
+            public void diverges(int epoch, long endOffset, long highWatermark, long logStart) {
+                throw new AssertionError("diverges");
+            }
+
+            @Override
+            public void refused(ErrorCode error, long highWatermark, long logStart) {
+                throw new AssertionError(error);
+            }
+        });
+    }
+
+    private long purgedAt(long wallMs) {
+        compactedAt(wallMs);
+        return host().log().cleaned().settlement().purgedTo();
+    }
+
     @Test
     void failedRoundIsRetriedAfterAPauseThatDoubles() {
         topic = configured("cleanup.policy", "compact", "internal.segment.bytes", "1");
@@ -95,6 +156,70 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
                 .as("the round had begun")
                 .isTrue();
         assertThat(host().sizeInBytes()).isEqualTo(size);
+    }
+
+    /** G1.33: the settled offset that a copy takes over from its leader may lie in its active segment. */
+    @Test
+    void copiedLogIsSyncedSoThatItsTombstonesGo() throws IOException {
+        topic = configured("cleanup.policy", "compact", "internal.segment.bytes", "1", "delete.retention.ms", "0");
+        writeTombstone("a");
+        write("b");
+        compactedAt(SegmentLog.NO_CLOCK);
+        configure("internal.segment.bytes", "1000");
+        write("c");
+        CleanedLog cleaned = host().log().cleaned();
+        cleaned.completeFrom(3, 3);
+        cleaned.copies(new Settlement(3, 0));
+        assertThat(host().log().recoveryPoint()).isEqualTo(2);
+
+        compactedAt(WRITTEN_MS);
+        compactedAt(WRITTEN_MS);
+
+        assertThat(cleaned.settlement()).isEqualTo(new Settlement(3, 1));
+    }
+
+    /** G1.32. */
+    @Test
+    void loadOfALogWithoutRecordsHoldsNoTombstoneBack() {
+        topic = configured(
+                "cleanup.policy", "compact,delete", "internal.segment.bytes", "1", "delete.retention.ms", "0");
+        write("a");
+        host().upkeep().applyRetention(Long.MAX_VALUE / 2);
+        settle();
+        assertThat(host().log().logStartOffset()).isEqualTo(1);
+        host().coordinator().read(0, 0, 100, new NothingToRead());
+        settle();
+
+        writeTombstone("b");
+        write("c");
+        compactedAt(WRITTEN_MS);
+        compactedAt(WRITTEN_MS);
+
+        assertThat(host().log().cleaned().settlement().purgedTo()).isEqualTo(2);
+    }
+
+    private static final class NothingToRead implements ReadSink {
+        @Override
+        public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
+            assertThat(slice).isNull();
+        }
+
+        @Override
+        public void diverges(int epoch, long endOffset, long highWatermark, long logStart) {
+            throw new AssertionError("the log diverges");
+        }
+
+        @Override
+        public void refused(ErrorCode error, long highWatermark, long logStart) {
+            throw new AssertionError(error);
+        }
+    }
+
+    private void writeTombstone(String key) {
+        produce(
+                topic,
+                MemoryRecords.withRecords(
+                        Compression.NONE, new SimpleRecord(WRITTEN_MS, key.getBytes(StandardCharsets.UTF_8), null)));
     }
 
     private void write(String... keys) {
@@ -140,6 +265,11 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
     @Override
     public boolean loopsLate() {
         return false;
+    }
+
+    @Override
+    public boolean settles() {
+        return true;
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -77,7 +78,7 @@ class ReadCommittedTest extends HandDrivenBroker {
 
             @Override
             public void copy(PartitionId partition, int replica, int leaderEpoch, long offset, Consumer<Copy> then) {
-                then.accept(repairs ? new Copy(sent.get((int) offset), offset + 1, 0) : null);
+                then.accept(repairs ? new Copy(sent.get((int) offset), offset + 1, 0, Settlement.NONE) : null);
             }
         });
         // There is no coordinator, so a leader's questions about its open transactions stay unanswered.

@@ -8,8 +8,10 @@ import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
+import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,7 +186,7 @@ class FollowerRulesTest {
     private static World.Answer batches(World world, int epoch, ModelLog.Batch... batches) {
         FetchPosition asked = world.ask(2).position();
         FetchPosition position =
-                new FetchPosition(asked.leader(), epoch, asked.offset(), asked.lastFetchedEpoch(), asked.logStart());
+                new FetchPosition(asked.leader(), epoch, asked.offset(), asked.lastFetchedEpoch(), asked.logStart(), 0);
         return World.answer(position, ErrorCode.NONE, EpochAndOffset.UNDEFINED, -1, -1, List.of(batches));
     }
 
@@ -300,6 +302,44 @@ class FollowerRulesTest {
         assertThat(compacted(follower("0..9@0", "0..4@0", 2), Shape.GATHERED)).containsExactly(rest);
         assertThat(compacted(follower("0..9@0", "0..4@0", 2), Shape.THINNED))
                 .containsExactly(new Effect.StoreCompleteFrom(10), rest);
+    }
+
+    /** G1.33, G1.37: a batch that has only lost its transactional flag looks like any other. */
+    @Test
+    void leaderThatTellsHowFarItHasCompactedIsBelieved() {
+        assertThat(told(new CompactedTo(8, new Settlement(8, 5), 0)))
+                .containsExactly(new Effect.StoreCompleteFrom(8), new Effect.StageFetched(0, 99, 0));
+        assertThat(told(new CompactedTo(8, new Settlement(8, 6), 0)))
+                .filteredOn(effect -> !(effect instanceof Effect.Say))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Effect.TruncateFully.class,
+                        cut -> assertThat(cut.offset()).isZero());
+    }
+
+    /** G1.32: a swap on another thread purges the log between any two looks. */
+    @Test
+    void followerStoresNoSettlementThatASwapHasOvertaken() {
+        AtomicLong purgedTo = new AtomicLong();
+        Replica replica = follower("0..9@0", "0..4@0", 2).at(2).replica;
+        replica.settlement(() -> new Settlement(5, purgedTo.getAndIncrement()));
+
+        assertThat(told(replica, new CompactedTo(8, new Settlement(8, 0), 0)))
+                .containsExactly(new Effect.StoreCompleteFrom(8), new Effect.StageFetched(0, 99, 0));
+    }
+
+    private static List<Effect> told(CompactedTo compacted) {
+        return told(follower("0..9@0", "0..4@0", 2).at(2).replica, compacted);
+    }
+
+    private static List<Effect> told(Replica replica, CompactedTo compacted) {
+        List<ReplicaEvent.FetchedBatch> batches = List.of(new ReplicaEvent.FetchedBatch(5, 7, 0, 0, 99));
+        int epoch = replica.state().leaderEpoch();
+        return replica.step(
+                        new MonoTime(0),
+                        new ReplicaEvent.FetchAnswered(
+                                epoch, 5, ErrorCode.NONE, EpochAndOffset.UNDEFINED, 10, 0, batches, compacted))
+                .list();
     }
 
     /** G1.37. */

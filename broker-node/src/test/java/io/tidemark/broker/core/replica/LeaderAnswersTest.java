@@ -36,10 +36,10 @@ class LeaderAnswersTest {
         world.publish(world.state(2, 1, 1, List.of(2, 3)), 1);
         ReadVerdict.Refused old = (ReadVerdict.Refused) world.look(1, new World.Request(3, 13, position));
         assertThat(old.error()).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
-        FetchPosition ahead = new FetchPosition(1, 2, 100, 0, 0);
+        FetchPosition ahead = new FetchPosition(1, 2, 100, 0, 0, 0);
         ReadVerdict.Refused newer = (ReadVerdict.Refused) world.look(1, new World.Request(3, 13, ahead));
         assertThat(newer.error()).isEqualTo(ErrorCode.UNKNOWN_LEADER_EPOCH);
-        FetchPosition same = new FetchPosition(1, 1, 100, 0, 0);
+        FetchPosition same = new FetchPosition(1, 1, 100, 0, 0, 0);
         ReadVerdict.Refused wrong = (ReadVerdict.Refused) world.look(1, new World.Request(3, 13, same));
         assertThat(wrong.error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         assertThat(world.at(1).answer(world.produce(1, 1, "x"))).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -49,10 +49,10 @@ class LeaderAnswersTest {
     void r4_4_fetchOfABrokerWithoutAReplicaIsRefused() {
         World world = baseline(2);
         ReadVerdict.Refused ahead =
-                (ReadVerdict.Refused) world.look(1, new World.Request(9, 19, new FetchPosition(1, 0, 100, 0, 0)));
+                (ReadVerdict.Refused) world.look(1, new World.Request(9, 19, new FetchPosition(1, 0, 100, 0, 0, 0)));
         assertThat(ahead.error()).isEqualTo(ErrorCode.UNKNOWN_LEADER_EPOCH);
         ReadVerdict.Refused astray =
-                (ReadVerdict.Refused) world.look(1, new World.Request(9, 19, new FetchPosition(1, -1, 100, 0, 0)));
+                (ReadVerdict.Refused) world.look(1, new World.Request(9, 19, new FetchPosition(1, -1, 100, 0, 0, 0)));
         assertThat(astray.error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 

@@ -160,7 +160,7 @@ class LeaderLeaseTest {
         leader(List.of(1, 2));
         world.pass(LENGTH + 1);
         world.publish(world.state(2, 1, 1, List.of(2)), 2, 3);
-        assertThat(world.look(1, new World.Request(2, 12, new FetchPosition(1, 1, 100, 0, 0))))
+        assertThat(world.look(1, new World.Request(2, 12, new FetchPosition(1, 1, 100, 0, 0, 0))))
                 .isInstanceOf(ReadVerdict.Refused.class);
         turnsClientsAway();
     }

@@ -195,7 +195,7 @@ final class RandomHistory {
             world.serve(new World.Request(
                     node.id,
                     request.brokerEpoch(),
-                    new FetchPosition(position.leader(), position.leaderEpoch(), position.offset() + 1, -1, 0)));
+                    new FetchPosition(position.leader(), position.leaderEpoch(), position.offset() + 1, -1, 0, 0)));
             return;
         }
         Sent sent = new Sent(request, asked.merge(node.id, 1, Integer::sum));

@@ -16,7 +16,7 @@ class LeaderSessionTest {
     private final LeaderSession session = new LeaderSession();
 
     private static FetchPosition at(int leaderEpoch, long offset) {
-        return new FetchPosition(1, leaderEpoch, offset, leaderEpoch, 0);
+        return new FetchPosition(1, leaderEpoch, offset, leaderEpoch, 0, 0);
     }
 
     private void open() {

@@ -81,6 +81,34 @@ class CompactedReplicasTest {
         }
     }
 
+    @Test
+    void replicasAgreeIfOneHasRemovedTombstonesAndMarkers() throws IOException {
+        String steps = "a=1 x=1; 1:b=1; 1:abort; 1:c=1; 1:commit; a; 1:d=1; 1:commit; seal";
+        TransactionalLog settled = new TransactionalLog(2).write(steps);
+        settled.keyed().settle(0, 0);
+        List<TransactionalLog> logs = List.of(purged(steps), settled, new TransactionalLog(3).write(steps));
+
+        assertThat(compare(logs)).matches("0 t-3: 3 replicas agree .*=(\\w+), .*=\\1, .*=\\1}\\s+");
+        assertThat(compare(logs, "--to", "3")).startsWith("0 t-3: 3 replicas agree");
+    }
+
+    @Test
+    void lostValueBelowThePurgedOffsetIsFound() throws IOException {
+        TransactionalLog settled = new TransactionalLog(2).write("x=1; a; seal");
+        settled.keyed().settle(0, 0);
+
+        assertThat(compare(List.of(purged("a=1; a; seal"), settled)))
+                .startsWith("1 t-3: DIFFERENT")
+                .contains("lacks the record at offset 0");
+    }
+
+    private static TransactionalLog purged(String steps) throws IOException {
+        TransactionalLog log = new TransactionalLog(1).write(steps);
+        log.keyed().settle(Long.MAX_VALUE, 0).settle(Long.MAX_VALUE, Long.MAX_VALUE / 2);
+        assertThat(log.log.cleaned().settlement().purgedTo()).isPositive();
+        return log;
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

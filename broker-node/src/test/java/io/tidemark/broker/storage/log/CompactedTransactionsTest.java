@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compacts logs with transactions (G1.13, T3.19, T3.20). */
 @Tag("core")
@@ -187,8 +188,9 @@ class CompactedTransactionsTest {
     }
 
     /** Small tables end rounds inside transactions. A follower copies whatever the leader has at that moment. */
-    @Test
-    void randomHistoriesKeepTheNewestCommittedValueOfEachKey() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void randomHistoriesKeepTheNewestCommittedValueOfEachKey(boolean purges) throws IOException {
         for (int seed = 0; seed < Integer.getInteger("transactions.seeds", 30); seed++) {
             Random random = new Random(seed);
             TransactionalLog whole = new TransactionalLog(seed);
@@ -201,7 +203,7 @@ class CompactedTransactionsTest {
                 while (random.nextInt(5) < 2 && follower.log.logEndOffset() < leader.log.logEndOffset()) {
                     follower.copyBatchFrom(leader);
                 }
-                disturb(random.nextBoolean() ? leader : follower, random);
+                disturb(random.nextBoolean() ? leader : follower, random, purges ? step * 86_400_000L : -1);
             }
             String ends = "0:commit; 1:abort; 2:commit; seal";
             List<String> committed = whole.write(ends).committed();
@@ -217,11 +219,17 @@ class CompactedTransactionsTest {
         }
     }
 
-    private static void disturb(TransactionalLog replica, Random random) throws IOException {
+    /** @param nowMs -1 if no marker may go */
+    private static void disturb(TransactionalLog replica, Random random, long nowMs) throws IOException {
         switch (random.nextInt(12)) {
             case 0, 1 -> replica.write("seal");
             case 2, 3 -> replica.keyed().compact(Long.MAX_VALUE, random.nextBoolean() ? 200 : 1 << 20);
             case 4 -> replica.restart(random.nextBoolean() ? Stop.KILLED : Stop.INDEX_DELETED, 0);
+            case 5, 6, 7 -> {
+                if (nowMs >= 0 && !replica.log.sealed(Long.MAX_VALUE).segments().isEmpty()) {
+                    replica.keyed().settle(Long.MAX_VALUE, nowMs);
+                }
+            }
             default -> {}
         }
     }

@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Settlement;
 import io.tidemark.model.TopicId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,6 +54,36 @@ class CompactionCrashTest {
                 assertThat(keyed(rig).compact())
                         .as("rounds after the first dirty offset was stored")
                         .isZero();
+            }
+        }
+    }
+
+    /** G1.31, G1.32: whatever the log says of itself after a crash is true, and further rounds finish the work. */
+    @ParameterizedTest
+    @EnumSource(CrashRig.Crash.class)
+    void deletedKeyStaysDeletedAndItsTombstoneGoes(CrashRig.Crash kind) throws IOException {
+        CrashRig.Work purge = rig -> {
+            keyed(rig).log().settings(CrashRig.SETTINGS.withSegment(300, Long.MAX_VALUE));
+            keyed(rig).seal().settle(Long.MAX_VALUE, 0).settle(Long.MAX_VALUE, Long.MAX_VALUE / 2);
+        };
+        int operations = filled(0).operationsOf(purge);
+        List<String> live = List.of("2:c=1", "3:d=1", "5:a=2", "7:e=2", "9:f=2");
+        for (int operation = 0; operation <= operations; operation++) {
+            for (int seed = 0; seed < SEEDS; seed++) {
+                CrashRig rig = filled(seed);
+                rig.cutShort(purge, operation, kind);
+                rig.start();
+
+                List<String> found = keyed(rig).records();
+                Settlement settlement = keyed(rig).log().cleaned().settlement();
+                assertThat(found).as("operation %d, seed %d", operation, seed).containsAll(live);
+                assertThat(settlement.sound()).isTrue();
+                assertThat(found.contains("6:b") || settlement.purgedTo() > 6).isTrue();
+                assertThat(found.contains("1:b=1") && settlement.settledTo() > 6)
+                        .isFalse();
+
+                purge.run(rig);
+                assertThat(keyed(rig).records()).isEqualTo(live);
             }
         }
     }

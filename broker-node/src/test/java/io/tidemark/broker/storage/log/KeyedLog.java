@@ -81,16 +81,36 @@ public record KeyedLog(SegmentLog log) {
             }
             Round round = new Round(sealed, backlog, new DiskRoom(0), tableBytes, new Random(rounds));
             round.mergeSegments(merges);
-            while (!round.done()) {
-                NewSegment finished = round.work(100);
-                if (finished != null) {
-                    SegmentSwap swap =
-                            log.cleaned().swap(finished, round.completeFrom()).orElseThrow();
-                    swap.run();
-                    log.cleaned().completed(swap, Runnable::run);
-                }
+            run(round, sealed);
+        }
+    }
+
+    /** Runs one round that settles the log, if all replicas are settled up to the bound, at that time. */
+    KeyedLog settle(long bound, long nowMs) throws IOException {
+        SealedLog sealed = settling(bound, nowMs);
+        run(new Round(sealed, Backlog.of(sealed, nowMs), new DiskRoom(0), 1 << 20, new Random(1)), sealed);
+        return this;
+    }
+
+    SealedLog settling(long bound, long nowMs) {
+        SealedLog sealed = log.sealed(Long.MAX_VALUE);
+        log.cleaned().allowSettling(sealed, bound, nowMs);
+        return sealed;
+    }
+
+    private void run(Round round, SealedLog sealed) throws IOException {
+        while (!round.done()) {
+            NewSegment finished = round.work(100);
+            if (finished != null) {
+                SegmentSwap swap =
+                        log.cleaned().swap(finished, round.completeFrom()).orElseThrow();
+                swap.run();
+                log.cleaned().completed(swap, Runnable::run);
             }
-            log.cleaned().roundEnded(sealed, round.end());
+        }
+        RoundResult result = round.result();
+        if (log.cleaned().roundEnded(sealed, result)) {
+            log.cleaned().settle(result);
         }
     }
 
@@ -122,6 +142,13 @@ public record KeyedLog(SegmentLog log) {
             slice.slice().release();
         }
         return batches;
+    }
+
+    /** Describes each record, markers too, as in {@code 2:a=1}. */
+    List<String> records() throws IOException {
+        List<String> records = new ArrayList<>();
+        batches().forEach(batch -> batch.forEach(record -> records.add(words(record))));
+        return records;
     }
 
     /** Describes each batch as in {@code 0-3 2:a=1 3:b}: its offsets, and its records with theirs. */

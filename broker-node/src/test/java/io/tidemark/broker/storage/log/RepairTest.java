@@ -168,7 +168,7 @@ class RepairTest {
         SealedLog ofRunningRound = log(rig).sealed(8);
         repairFromOther(rig);
         log(rig).cleaned().dirtyFrom(0);
-        log(rig).cleaned().roundEnded(ofRunningRound, 8);
+        log(rig).cleaned().roundEnded(ofRunningRound, new RoundResult(8, false, null, -1));
         keyed(rig).compact();
         assertThat(keyed(rig).shape()).isEqualTo(compacted);
     }
@@ -261,7 +261,8 @@ class RepairTest {
                 ? new Copy(
                         LogRig.bytes(slice),
                         slice.nextOffset(),
-                        log(other).cleaned().completeFrom())
+                        log(other).cleaned().completeFrom(),
+                        log(other).cleaned().settlement())
                 : Copy.NONE;
     }
 

@@ -98,7 +98,8 @@ class RollCostTest {
                 (recoveryPoint, end) -> {},
                 settings,
                 new SegmentLog.Bounds(0, 0, 0),
-                new Completeness(disk, DIRECTORY, 0));
+                new Completeness(disk, DIRECTORY, 0),
+                new SettlementFile(disk, DIRECTORY, 0));
         log.persistEpochs(EpochHistory.of(0, 0));
     }
 

@@ -20,6 +20,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** For each key, the value of the topic overrides that of the broker. */
 @Tag("core")
@@ -76,6 +78,17 @@ class TopicSettingsTest {
         assertThat(of(synced, Map.of("flush.messages", "100")).log().disk().synced())
                 .as("log.durability=fsync")
                 .isTrue();
+    }
+
+    /** G1.13, G1.64. */
+    @ParameterizedTest
+    @CsvSource({"__consumer_offsets, 4194304, false", "__transaction_state, 4194304, false", "t, 1073741824, true"})
+    void coordinatorsHaveLittleToLoad(String topic, int segmentBytes, boolean keepsMarkers) {
+        LogSettings log = TopicSettings.of(
+                        ClusterImage.EMPTY, topic, 1, TopicSettings.defaults(LogSettings.DEFAULTS), (key, value) -> {})
+                .log();
+        assertThat(log.segments().bytes()).isEqualTo(segmentBytes);
+        assertThat(log.compaction().keepsMarkers()).isEqualTo(keepsMarkers);
     }
 
     @Test

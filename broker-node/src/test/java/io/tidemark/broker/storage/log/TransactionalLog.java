@@ -5,6 +5,7 @@ import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.io.IncompleteIndexException;
 import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.broker.storage.scrub.SegmentRepair;
+import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -107,6 +108,18 @@ final class TransactionalLog {
 
     /** Appends the next batch of the leader like a follower; it must begin at the log end offset or before. */
     void copyBatchFrom(TransactionalLog leader) throws IOException {
+        CleanedLog cleaned = log.cleaned();
+        CleanedLog told = leader.log.cleaned();
+        if (told.settlement().settledTo() > log.logEndOffset()) {
+            Settlement settlement =
+                    cleaned.settlement().copying(told.settlement(), log.logStartOffset(), log.logEndOffset());
+            if (settlement == null) {
+                log.truncateFullyAndStartAt(0);
+                return;
+            }
+            cleaned.completeFrom(log.logEndOffset(), told.completeFrom());
+            cleaned.copies(settlement);
+        }
         ByteBuffer bytes = leader.copy(log.logEndOffset()).batches();
         BatchHeader header = BatchHeader.read(bytes, 0);
         ByteBuffer batch = bytes.slice(0, header.sizeInBytes());
@@ -114,6 +127,7 @@ final class TransactionalLog {
                         header.baseOffset() == log.logEndOffset()
                                 ? batch
                                 : BatchBuilder.rest(batch, log.logEndOffset()));
+        log.closeForgottenTransactions(0);
     }
 
     long stableOffset(long highWatermark) {
@@ -164,7 +178,7 @@ final class TransactionalLog {
                 if (ControlRecordType.parse(batch.iterator().next().key()) == ControlRecordType.ABORT) {
                     dropped.remove(batch.producerId());
                 }
-            } else if (batch.baseOffset() < to && !dropped.contains(batch.producerId())) {
+            } else if (batch.baseOffset() < to && !(batch.isTransactional() && dropped.contains(batch.producerId()))) {
                 batch.forEach(record -> records.add(KeyedLog.words(record)));
             }
         }
@@ -189,7 +203,11 @@ final class TransactionalLog {
         ReadResult.Slice slice = (ReadResult.Slice) keyed().read(offset, false);
         ByteBuffer bytes = LogRig.bytes(slice);
         slice.slice().release();
-        return new Copy(bytes, slice.nextOffset(), log.cleaned().completeFrom());
+        return new Copy(
+                bytes,
+                slice.nextOffset(),
+                log.cleaned().completeFrom(),
+                log.cleaned().settlement());
     }
 
     /** Offers something for the offset that a repair wants. */

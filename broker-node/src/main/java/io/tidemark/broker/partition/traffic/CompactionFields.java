@@ -1,0 +1,63 @@
+package io.tidemark.broker.partition.traffic;
+
+import io.tidemark.broker.core.replica.CompactedTo;
+import io.tidemark.model.Settlement;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * Writes and reads the tagged fields in which replicas tell each other how far they have compacted a partition (G1.31,
+ * FORMAT.md). Kafka's classes skip them, and so do brokers of earlier versions.
+ */
+public final class CompactionFields {
+    /** From this version on, Fetch has tagged fields. */
+    public static final short FIRST_VERSION = 12;
+
+    private static final int TAG = 100;
+    private static final int ANSWER_BYTES = 4 * Long.BYTES;
+
+    private CompactionFields() {}
+
+    public static FetchRequestData.FetchPartition withSettledTo(FetchRequestData.FetchPartition row, long offset) {
+        if (offset > 0) {
+            byte[] field = ByteBuffer.allocate(Long.BYTES).putLong(offset).array();
+            row.unknownTaggedFields().add(new RawTaggedField(TAG, field));
+        }
+        return row;
+    }
+
+    /** Returns 0 if the follower does not tell. */
+    public static long settledTo(FetchRequestData.FetchPartition row) {
+        ByteBuffer field = find(row.unknownTaggedFields(), Long.BYTES);
+        return field == null ? 0 : Math.max(0, field.getLong());
+    }
+
+    public static void add(FetchResponseData.PartitionData row, CompactedTo compacted) {
+        ByteBuffer field = ByteBuffer.allocate(ANSWER_BYTES)
+                .putLong(compacted.completeFrom())
+                .putLong(compacted.settlement().settledTo())
+                .putLong(compacted.settlement().purgedTo())
+                .putLong(compacted.bound());
+        row.unknownTaggedFields().add(new RawTaggedField(TAG, field.array()));
+    }
+
+    public static CompactedTo compactedTo(FetchResponseData.PartitionData row) {
+        ByteBuffer field = find(row.unknownTaggedFields(), ANSWER_BYTES);
+        return field == null
+                ? CompactedTo.NOTHING
+                : new CompactedTo(field.getLong(), new Settlement(field.getLong(), field.getLong()), field.getLong());
+    }
+
+    /** A later version may append to a field. */
+    private static ByteBuffer find(List<RawTaggedField> fields, int leastBytes) {
+        for (int i = 0; i < fields.size(); i++) {
+            if (fields.get(i).tag() == TAG && fields.get(i).size() >= leastBytes) {
+                return ByteBuffer.wrap(fields.get(i).data());
+            }
+        }
+        return null;
+    }
+}
