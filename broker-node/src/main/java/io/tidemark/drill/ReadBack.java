@@ -3,11 +3,13 @@ package io.tidemark.drill;
 import io.tidemark.node.ClientSettings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -35,8 +37,23 @@ public final class ReadBack {
         return read(bootstrap, partition, 0, IsolationLevel.READ_COMMITTED);
     }
 
+    /** Returns the last value of each key that read_committed delivers, with null for a tombstone. */
+    public static Map<String, String> lastValues(String bootstrap, TopicPartition partition) {
+        Map<String, String> values = new HashMap<>();
+        try (KafkaConsumer<String, String> consumer = consumer(bootstrap, IsolationLevel.READ_COMMITTED)) {
+            read(consumer, partition, 0, PATIENCE, record -> values.put(record.key(), record.value()));
+        }
+        return values;
+    }
+
     private static List<ReadRecord> read(String bootstrap, TopicPartition partition, long told, IsolationLevel level) {
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+        try (KafkaConsumer<String, String> consumer = consumer(bootstrap, level)) {
+            return all(consumer, partition, told, PATIENCE);
+        }
+    }
+
+    private static KafkaConsumer<String, String> consumer(String bootstrap, IsolationLevel level) {
+        return new KafkaConsumer<>(
                 ClientSettings.withLogin(Map.of(
                         ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
                         bootstrap,
@@ -49,24 +66,35 @@ public final class ReadBack {
                         ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
                         false)),
                 new StringDeserializer(),
-                new StringDeserializer())) {
-            return all(consumer, partition, told, PATIENCE);
-        }
+                new StringDeserializer());
     }
 
     static List<ReadRecord> all(
             Consumer<String, String> consumer, TopicPartition partition, long told, Duration patience) {
         List<ReadRecord> records = new ArrayList<>();
+        read(
+                consumer,
+                partition,
+                told,
+                patience,
+                record -> records.add(new ReadRecord(record.offset(), Long.parseLong(record.key()))));
+        return records;
+    }
+
+    private static void read(
+            Consumer<String, String> consumer,
+            TopicPartition partition,
+            long told,
+            Duration patience,
+            java.util.function.Consumer<ConsumerRecord<String, String>> each) {
         consumer.assign(List.of(partition));
         consumer.seekToBeginning(List.of(partition));
         long end = end(consumer, partition);
         long progress = System.nanoTime();
         while (consumer.position(partition) < Math.max(end, told)) {
-            int before = records.size();
-            for (ConsumerRecord<String, String> record : consumer.poll(POLL)) {
-                records.add(new ReadRecord(record.offset(), Long.parseLong(record.key())));
-            }
-            if (records.size() > before) {
+            ConsumerRecords<String, String> records = consumer.poll(POLL);
+            records.forEach(each);
+            if (!records.isEmpty()) {
                 progress = System.nanoTime();
             } else if (System.nanoTime() - progress > patience.toNanos()) {
                 if (consumer.position(partition) >= end) {
@@ -77,7 +105,6 @@ public final class ReadBack {
                 end = Math.max(end, end(consumer, partition));
             }
         }
-        return records;
     }
 
     private static long end(Consumer<String, String> consumer, TopicPartition partition) {

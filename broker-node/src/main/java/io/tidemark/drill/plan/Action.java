@@ -49,6 +49,9 @@ public enum Action {
     COMMIT_TRANSACTION("commit-transaction", Nodes.NONE, "it commits the held transaction, and waits", "processor"),
     ABORT_TRANSACTION("abort-transaction", Nodes.NONE, "it aborts the held transaction, and waits", "processor"),
     CRASH_PROCESSOR("crash-processor", Nodes.NONE, "it vanishes, and a new incarnation takes over", "processor"),
+    FILL_TABLE("fill-table", Nodes.NONE, "writes the keys of a table, and leaves a transaction open", "table"),
+    ERASE_TABLE("erase-table", Nodes.NONE, "deletes half of its keys, aborts, and commits another one", "table"),
+    READ_TABLE("read-table", Nodes.NONE, "lets its first replica lead, and reads it", "table"),
     NOTE("note", Nodes.NEEDED, "only gives nodes a name, with as"),
     AWAIT("await", Nodes.NONE, "waits for a condition", "until", "partition?", "size?", "within?");
 
@@ -141,6 +144,10 @@ public enum Action {
     /** True if the action applies to a client of the drill and leaves the cluster alone. */
     public boolean isForProcessor() {
         return arguments.contains("processor");
+    }
+
+    public boolean isForTable() {
+        return arguments.contains("table");
     }
 
     boolean takesNodes() {

@@ -32,7 +32,7 @@ public record Drill(
     public Map<Measure, Bound> expected(boolean kafka) {
         Map<Measure, Bound> expected = new EnumMap<>(Measure.class);
         for (Measure measure : Measure.values()) {
-            if (measure.isOfTransactions() && workload.processors().isEmpty()) {
+            if (workload.lacksFor(measure) != null) {
                 continue;
             }
             Bound own = bounds.ofAll().getOrDefault(measure, measure.usual());

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Reads a drill from YAML; docs/reference/drill-files.md describes the format. Throws PlanException with the line of the mistake. */
 public final class DrillReader {
@@ -177,7 +178,7 @@ public final class DrillReader {
     }
 
     private static WorkloadPlan workload(YamlNode node, ClusterPlan cluster) {
-        Map<String, YamlNode> fields = node.fields(Set.of("producers", "consumers", "processors"));
+        Map<String, YamlNode> fields = node.fields(Set.of("producers", "consumers", "processors", "tables"));
         List<ProducerPlan> producers = new ArrayList<>();
         for (YamlNode item : required(node, fields, "producers").items()) {
             producers.add(producer(item));
@@ -200,7 +201,27 @@ public final class DrillReader {
         unique(node, consumers.stream().map(ConsumerPlan::name).toList());
         List<ProcessorPlan> processors =
                 fields.containsKey("processors") ? processors(fields.get("processors"), cluster) : List.of();
-        return new WorkloadPlan(producers, consumers, processors);
+        List<TopicPlan> tables = fields.containsKey("tables")
+                ? fields.get("tables").items().stream()
+                        .map(item -> table(item, cluster))
+                        .toList()
+                : List.of();
+        unique(
+                node,
+                Stream.concat(cluster.topics().stream(), tables.stream())
+                        .map(TopicPlan::name)
+                        .toList());
+        return new WorkloadPlan(producers, consumers, processors, tables);
+    }
+
+    private static TopicPlan table(YamlNode node, ClusterPlan cluster) {
+        TopicPlan topic = topic(node, cluster.layout(), cluster.prefix());
+        if (topic.assignment().size() > 1 || topic.configs().containsKey("cleanup.policy")) {
+            throw node.wrong("a table has one partition, and its cleanup.policy is always compact");
+        }
+        Map<String, String> configs = new HashMap<>(topic.configs());
+        configs.put("cleanup.policy", "compact");
+        return new TopicPlan(topic.name(), topic.assignment(), configs);
     }
 
     private static List<ProcessorPlan> processors(YamlNode node, ClusterPlan cluster) {
@@ -292,9 +313,9 @@ public final class DrillReader {
             node.fields().forEach((key, value) -> {
                 if (key.matches(".*-[0-9]+")) {
                     byPartition.put(partition(value, key, cluster), boundsOfPartition(value));
-                } else if (measure(key, value).isOfTransactions()
-                        && workload.processors().isEmpty()) {
-                    throw value.wrong(key + " is measured only with a processor in the workload");
+                } else if (workload.lacksFor(measure(key, value)) != null) {
+                    throw value.wrong(key + " is measured only with a " + workload.lacksFor(measure(key, value))
+                            + " in the workload");
                 } else {
                     ofAll.put(measure(key, value), bound(value));
                 }

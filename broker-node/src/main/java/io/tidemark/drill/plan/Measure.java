@@ -32,7 +32,11 @@ public enum Measure {
     RESULTS_DUPLICATED("results-duplicated", Bound.exactly(0), "further results for the same input in a topic"),
     ABORTED_READ("aborted-read", Bound.exactly(0), "results of aborted transactions that read_committed delivered"),
     HANGING("hanging", Bound.exactly(0), "partitions and coordinators with a transaction that is open in the end"),
-    PROCESSOR_ERRORS("processor-errors", Bound.ANY, "errors after which a processor had to replace its producer");
+    PROCESSOR_ERRORS("processor-errors", Bound.ANY, "errors after which a processor had to replace its producer"),
+    DELETED_RETURNED("deleted-returned", Bound.exactly(0), "deleted keys of tables that a reader got with a value"),
+    ABORTED_RETURNED("aborted-returned", Bound.exactly(0), "aborted records of tables that read_committed delivered"),
+    KEYS_LOST("keys-lost", Bound.exactly(0), "keys of tables that a reader did not get with their last value"),
+    TOMBSTONES_LEFT("tombstones-left", Bound.exactly(0), "tombstones that tables still have a minute after the faults");
 
     private final String key;
     private final Bound usual;
@@ -70,7 +74,15 @@ public enum Measure {
                     P99_BEFORE_US,
                     P99_US,
                     P99_LATE_US -> false;
-            default -> !isOfTransactions();
+            default -> !isOfTransactions() && !isOfTables();
+        };
+    }
+
+    /** True if only drills with tables take this measure. */
+    public boolean isOfTables() {
+        return switch (this) {
+            case DELETED_RETURNED, ABORTED_RETURNED, KEYS_LOST, TOMBSTONES_LEFT -> true;
+            default -> false;
         };
     }
 

@@ -19,6 +19,7 @@ public record Step(long atMs, Action action, String node, String as, Map<String,
     private static final List<String> ORDER = List.of(
             "until",
             "processor",
+            "table",
             "topic",
             "partition",
             "to",

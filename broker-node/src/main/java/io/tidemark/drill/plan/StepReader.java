@@ -216,6 +216,13 @@ final class StepReader {
             case "processor" -> {
                 return processor(value, value.text());
             }
+            case "table" -> {
+                String topic = cluster.prefix() + value.text();
+                if (workload.tables().stream().noneMatch(table -> table.name().equals(topic))) {
+                    throw value.wrong("the drill has no table " + value.text());
+                }
+                return topic;
+            }
             case "partition" -> {
                 return DrillReader.partition(value, value.text(), cluster);
             }

@@ -3,12 +3,29 @@ package io.tidemark.drill.plan;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import java.util.List;
 
-/** The clients that run while faults happen. Each producer and consumer uses all partitions of the drill's topics. */
-public record WorkloadPlan(List<ProducerPlan> producers, List<ConsumerPlan> consumers, List<ProcessorPlan> processors) {
+/**
+ * The clients that run while faults happen. Each producer and consumer uses all partitions of the drill's topics.
+ *
+ * @param tables further topics, which are compacted, and which only steps write to
+ */
+public record WorkloadPlan(
+        List<ProducerPlan> producers,
+        List<ConsumerPlan> consumers,
+        List<ProcessorPlan> processors,
+        List<TopicPlan> tables) {
     public WorkloadPlan {
         producers = List.copyOf(producers);
         consumers = List.copyOf(consumers);
         processors = List.copyOf(processors);
+        tables = List.copyOf(tables);
+    }
+
+    /** Returns the kind of client without which the measure is not taken, if this workload has none; else null. */
+    String lacksFor(Measure measure) {
+        if (measure.isOfTransactions() && processors.isEmpty()) {
+            return "processor";
+        }
+        return measure.isOfTables() && tables.isEmpty() ? "table" : null;
     }
 
     /**

@@ -97,13 +97,13 @@ public final class TextReport {
                 outcome.found().getOrDefault(Measure.ACKS_ONE_LOST, 0L),
                 figure(outcome, Measure.UNAVAILABLE_MS),
                 figure(outcome, Measure.FULL_ISR_MS),
-                transactions(outcome));
+                furtherClients(outcome));
     }
 
-    private static String transactions(DrillOutcome outcome) {
+    private static String furtherClients(DrillOutcome outcome) {
         return outcome.lines().stream()
                 .map(Line::measure)
-                .filter(Measure::isOfTransactions)
+                .filter(measure -> measure.isOfTransactions() || measure.isOfTables())
                 .map(measure -> "  " + figure(outcome, measure) + " " + measure.key())
                 .collect(Collectors.joining());
     }

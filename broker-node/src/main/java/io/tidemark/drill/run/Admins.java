@@ -99,6 +99,19 @@ final class Admins implements AutoCloseable {
         });
     }
 
+    /** Makes a new cluster create __consumer_offsets, and waits until its coordinators have loaded it. */
+    void awaitGroupCoordinators() {
+        Waiting.until("the group coordinators", LIMIT_S, () -> {
+            try {
+                get(admin.listConsumerGroupOffsets("drill").all());
+                get(admin.listGroups().all());
+                return true;
+            } catch (DrillException e) {
+                return false;
+            }
+        });
+    }
+
     /** Creates or deletes an ACL; returns false if the cluster has not confirmed that. */
     boolean setAcl(AclBinding acl, boolean present) {
         try {

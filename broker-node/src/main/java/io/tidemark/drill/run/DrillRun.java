@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -86,7 +87,11 @@ final class DrillRun {
                 admins.refuseExisting(topics());
                 Runtime.getRuntime().addShutdownHook(repair);
             }
-            for (TopicPlan topic : drill.cluster().topics()) {
+            if (cluster.isOwn() && drill.workload().consumers().stream().anyMatch(plan -> plan.members() > 0)) {
+                // Cold brokers need seconds for these 50 partitions, which would look like a fault under the load.
+                admins.awaitGroupCoordinators();
+            }
+            for (TopicPlan topic : topicPlans()) {
                 journal.tell("creating topic " + topic.name() + " on the brokers " + topic.assignment());
                 admins.create(topic, cluster.isOwn(), made);
             }
@@ -106,7 +111,7 @@ final class DrillRun {
                 throw e;
             }
             startMs = journal.loadRuns();
-            boolean healed = faults(injector, conditions, load.processors());
+            boolean healed = faults(injector, conditions, load, admins);
             return reckon(load, injector, sampler, admins, () -> {
                 if (injector.isClosed()) {
                     // The clean-up is under way already, so whatever was found meanwhile is no verdict.
@@ -121,8 +126,13 @@ final class DrillRun {
         }
     }
 
+    private List<TopicPlan> topicPlans() {
+        return Stream.concat(drill.cluster().topics().stream(), drill.workload().tables().stream())
+                .toList();
+    }
+
     private List<String> topics() {
-        return drill.cluster().topics().stream().map(TopicPlan::name).toList();
+        return topicPlans().stream().map(TopicPlan::name).toList();
     }
 
     /** Removes the drill's topics and groups from a cluster that keeps running. */
@@ -156,10 +166,15 @@ final class DrillRun {
     }
 
     /** Carries out the steps and undoes them; returns true if everything could be undone. */
-    private boolean faults(FaultInjector injector, Conditions conditions, Processors processors) {
+    private boolean faults(FaultInjector injector, Conditions conditions, Load load, Admins admins) {
         conditions.rememberLeaders();
-        Function<Step, Runnable> actor =
-                step -> step.action().isForProcessor() ? processors.run(step, journal::tell) : injector.run(step);
+        Processors processors = load.processors();
+        Function<Step, Runnable> actor = step -> {
+            if (step.action().isForTable()) {
+                return load.tables().run(step, admins, journal::tell);
+            }
+            return step.action().isForProcessor() ? processors.run(step, journal::tell) : injector.run(step);
+        };
         boolean done = attempt("the steps", () -> Schedule.run(drill.steps(), startMs, actor));
         processors.release();
         if (done) {
@@ -182,11 +197,8 @@ final class DrillRun {
         attempt("ending the load", load::finishWriting);
         journal.tell("the load has ended; reading everything back");
         attempt("ending the processors", load.processors()::finish);
-        attempt("reading the results", () -> {
-            Findings findings = load.processors().judge(admins);
-            found.putAll(findings.counts());
-            examples.putAll(findings.examples());
-        });
+        attempt("reading the results", () -> add(load.processors().judge(admins)));
+        attempt("reading the tables", () -> add(load.tables().judge(admins)));
         Map<TopicPartition, List<ReadRecord>> records = new HashMap<>();
         attempt("reading back", () -> records.putAll(load.readBack()));
         problems.addAll(load.failures());
@@ -228,6 +240,11 @@ final class DrillRun {
                 notes,
                 reckoning.acked(),
                 reckoning.ackedOne());
+    }
+
+    private void add(Findings findings) {
+        found.putAll(findings.counts());
+        examples.putAll(findings.examples());
     }
 
     /** @param first changes of the drill's first partition, beginning with its creation */

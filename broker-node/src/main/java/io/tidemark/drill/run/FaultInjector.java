@@ -268,8 +268,14 @@ final class FaultInjector {
                         step.argument("type").equals("unclean") ? ElectionType.UNCLEAN : ElectionType.PREFERRED);
             // The nodes already have their name.
             case NOTE -> {}
-            case AWAIT, HOLD_TRANSACTION, COMMIT_TRANSACTION, ABORT_TRANSACTION, CRASH_PROCESSOR ->
-                throw new IllegalStateException(step.words() + " does not act on the cluster");
+            case AWAIT,
+                    HOLD_TRANSACTION,
+                    COMMIT_TRANSACTION,
+                    ABORT_TRANSACTION,
+                    CRASH_PROCESSOR,
+                    FILL_TABLE,
+                    ERASE_TABLE,
+                    READ_TABLE -> throw new IllegalStateException(step.words() + " does not act on the cluster");
         }
     }
 

@@ -34,6 +34,7 @@ final class Load {
     private final Map<String, List<WatchedConsumer>> readers = new TreeMap<>();
     private final Set<String> groups = new TreeSet<>();
     private final Processors processors;
+    private final Tables tables;
     /** Offset from System.nanoTime, in ms, to the wall clock. */
     private final long wallMinusNanosMs = System.currentTimeMillis() - System.nanoTime() / 1_000_000;
 
@@ -47,6 +48,7 @@ final class Load {
         this.bootstrap = bootstrap;
         this.partitions = List.copyOf(partitions);
         this.processors = new Processors(bootstrap, plan);
+        this.tables = new Tables(bootstrap, plan);
         for (int index = 0; index < plan.producers().size(); index++) {
             for (TopicPartition partition : partitions) {
                 writings.add(writing(index, plan.producers().get(index), partition));
@@ -84,9 +86,14 @@ final class Load {
         return processors;
     }
 
+    Tables tables() {
+        return tables;
+    }
+
     /** Starts the producers and consumers, and returns when all have their first acks or their first records. */
     void start() {
         started = true;
+        tables.start();
         writings.forEach(writing -> writing.writer.start());
         readers.values().forEach(members -> members.forEach(WatchedConsumer::start));
         for (Writing writing : writings) {
@@ -139,9 +146,10 @@ final class Load {
         stopReading();
     }
 
-    /** Stops the consumers and the processors; repeated calls have no effect. */
+    /** Stops the consumers, the processors and the tables; repeated calls have no effect. */
     void stopReading() {
         processors.stop();
+        tables.stop();
         readers.values().forEach(members -> members.forEach(WatchedConsumer::stop));
     }
 

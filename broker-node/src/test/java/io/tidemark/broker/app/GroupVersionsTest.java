@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the life cycle of a group in every version of every group API, over a socket. Each step must succeed. */
-@Tag("cluster")
+@Tag("long")
 class GroupVersionsTest {
     private static final String TOPIC = "orders";
     private Socket socket;
@@ -59,10 +59,8 @@ class GroupVersionsTest {
 
     @Test
     void groupWorksInEveryVersion(@TempDir Path root) throws Exception {
-        Map<String, String> config = Map.of(
-                "offsets.topic.num.partitions", "2",
-                "offsets.topic.replication.factor", "1",
-                "group.initial.rebalance.delay.ms", "0");
+        Map<String, String> config = Map.of("offsets.topic.replication.factor", "1");
+
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, config)) {
             GroupClients.createTopic(cluster, TOPIC, 1, 1);
             TopicState topic = cluster.image().topic(TOPIC);
