@@ -245,7 +245,7 @@ class ClusterBadInputTest {
     @Test
     void produceRequestOfTinyRowsClosesTheConnection() throws IOException {
         int rows = 30_000_000;
-        ByteBuffer request = ByteBuffer.allocate(rows * 3 + 100);
+        ByteBuffer request = ByteBuffer.allocate(100);
         request.putShort(ApiKeys.PRODUCE.id)
                 .putShort((short) 9)
                 .putInt(1)
@@ -255,12 +255,18 @@ class ClusterBadInputTest {
                 .putShort((short) -1)
                 .putInt(1000);
         org.apache.kafka.common.utils.internals.ByteUtils.writeUnsignedVarint(rows + 1, request);
-        for (int i = 0; i < rows; i++) {
-            request.put((byte) 1).put((byte) 1).put((byte) 0); // no name, no partition, no tag
+        // The nodes share this heap. A collection to make room for the whole request would pause them.
+        ByteBuffer someRows = ByteBuffer.allocate(30_000);
+        while (someRows.hasRemaining()) {
+            someRows.put((byte) 1).put((byte) 1).put((byte) 0); // no name, no partition, no tag
         }
-        request.put((byte) 0).flip();
         try (RawClient client = new RawClient(leader)) {
-            client.send(RawClient.frame(request));
+            client.send(RawClient.ints(request.position() + rows * 3 + 1));
+            client.send(Arrays.copyOf(request.array(), request.position()));
+            for (int sent = 0; sent < rows * 3; sent += someRows.capacity()) {
+                client.send(someRows.array());
+            }
+            client.send(new byte[1]);
             assertThat(client.closedByPeer()).isTrue();
         }
     }
