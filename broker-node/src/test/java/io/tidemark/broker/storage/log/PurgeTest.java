@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.broker.storage.compaction.Backlog;
 import io.tidemark.broker.storage.compaction.BatchBuilder;
 import io.tidemark.broker.storage.log.TransactionalLog.Stop;
+import io.tidemark.model.OffsetRange;
 import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -280,6 +281,48 @@ class PurgeTest {
         assertThat(rig.log.cleaned().settlement()).isEqualTo(Settlement.NONE);
     }
 
+    /** G1.34: the copy ends before the record for which a round would remove the old value. */
+    @Test
+    void electedIncompleteCopyOfARepairedLogKeepsAKeyDeleted() throws IOException {
+        TransactionalLog leader = withSettledValueAndTombstone();
+        TransactionalLog copy = new TransactionalLog(4);
+        copy.copyBatchFrom(leader);
+        copy.copyBatchFrom(leader);
+
+        copy.log.cleaned().completeFrom(2, 2);
+        copy.write("seal").keyed().settle(ALL, DAY_MS).settle(ALL, 2 * DAY_MS);
+
+        assertThat(copy.committed()).isEmpty();
+    }
+
+    /** G1.30. */
+    @Test
+    void laterRecordRemovesAValueThatHasOutlivedItsTombstone() throws IOException {
+        TransactionalLog rig = withSettledValueAndTombstone();
+
+        assertThat(rig.keyed().settle(ALL, DAY_MS).records()).endsWith("2:a=2");
+        assertThat(rig.write("seal").keyed().settle(ALL, DAY_MS).records()).containsExactly("2:a=2");
+    }
+
+    /** Returns a log that was settled without the tombstone, which a repair has brought afterwards. */
+    private static TransactionalLog withSettledValueAndTombstone() throws IOException {
+        TransactionalLog ahead = new TransactionalLog(1).write("a=1; a; seal; a=2; seal");
+        TransactionalLog behind = new TransactionalLog(2).write("a=1; a; seal; a=2");
+        TransactionalLog rig = new TransactionalLog(3).write("a=1");
+        ahead.log.settings(ahead.log.settings().withSegment(100, Long.MAX_VALUE));
+        ahead.keyed().settle(0, 0);
+        behind.keyed().settle(0, 0);
+        rig.copyBatchFrom(ahead);
+        rig.write("seal").copyBatchFrom(ahead);
+        rig.keyed().settle(0, 0);
+        rig.damage(1);
+        rig.scrub(1);
+        rig.repairFrom(behind);
+        assertThat(rig.committed()).containsExactly("0:a=1", "1:a", "2:a=2");
+        assertThat(rig.log.cleaned().settlement()).isEqualTo(new Settlement(2, 0));
+        return rig;
+    }
+
     @Test
     void wrongDigitInTheFileCountsAsTheWorstCase() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("a=1; a; b; seal");
@@ -313,6 +356,18 @@ class PurgeTest {
         }
     }
 
+    /** G1.3: the marker makes no round due, because its producer needs it. */
+    @Test
+    void batchesOfALastAbortedTransactionMakeARoundDue() throws IOException {
+        TransactionalLog rig = new TransactionalLog(1).write("1:a=1; ".repeat(50) + "1:abort; seal");
+        rig.keyed().settle(ALL, 0);
+
+        assertThat(due(rig, 0, DAY_MS)).isFalse();
+        assertThat(due(rig, ALL, DAY_MS)).isTrue();
+        assertThat(rig.keyed().settle(ALL, DAY_MS).batches()).hasSizeLessThan(10);
+        assertThat(due(rig, ALL, 9 * DAY_MS)).isFalse();
+    }
+
     /** G1.3. */
     @Test
     void logWithoutNewRecordsIsDueBelowItsDirtyRatio() throws IOException {
@@ -324,6 +379,21 @@ class PurgeTest {
         rig.write("b=1");
         assertThat(due(rig, ALL, DAY_MS + 1_001)).isFalse();
         assertThat(due(rig, ALL, 2 * DAY_MS + 1_002)).isTrue();
+    }
+
+    /** G1.3: the last round has not counted the tombstones of the damaged segment. */
+    @Test
+    void roundIsDueAfterARepairWithoutAnotherReplica() throws IOException {
+        TransactionalLog rig = new TransactionalLog(1).write("x=1; a; seal");
+        rig.keyed().settle(ALL, 0);
+        rig.damage(0);
+        rig.scrub(0);
+        rig.keyed().settle(ALL, DAY_MS);
+
+        rig.repair(repair -> repair.skip(new OffsetRange(0, 1)));
+
+        assertThat(due(rig, ALL, 9 * DAY_MS)).isTrue();
+        assertThat(rig.keyed().settle(ALL, 9 * DAY_MS).records()).isEmpty();
     }
 
     /** G1.24. */
