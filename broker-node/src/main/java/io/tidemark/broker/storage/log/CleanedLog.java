@@ -79,7 +79,8 @@ public final class CleanedLog {
         if (offset > end) {
             completeness.copies(end, offset);
         } else {
-            settled.cutAt(end);
+            // G1.34: the log may lack the later record for which a round would remove a settled value.
+            settled.cutAt(Math.min(end, settlement().purgedTo()));
             completeness.reset(end);
         }
     }
