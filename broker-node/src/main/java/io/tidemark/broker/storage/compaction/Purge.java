@@ -92,7 +92,7 @@ final class Purge {
         return purgedTo;
     }
 
-    /** Counts tombstones or a marker of the batch. */
+    /** Counts the tombstones or the marker of the batch, or the header of an aborted one. */
     void stays(BatchHeader batch, long bytes) {
         add(leftInSegment, removableFromMs(batch), new Group(bytes, batch.lastOffset(), horizonMs(batch)));
     }

@@ -183,8 +183,16 @@ final class Sieve {
         return batch.baseOffset() < end && aborted.contains(batch);
     }
 
+    /** Counts a batch that has to wait: its marker makes no round due while its producer needs that marker. */
     private boolean abortedBatchGoes(BatchHeader batch) {
-        return purge != null && purge.covers(batch);
+        if (purge == null) {
+            return false;
+        }
+        boolean goes = purge.covers(batch);
+        if (!goes) {
+            purge.stays(batch, BatchHeader.SIZE);
+        }
+        return goes;
     }
 
     /**
