@@ -25,6 +25,7 @@ public final class NewSegment {
     final Path path;
     final long base;
     final int generation;
+    final boolean repairs;
     final List<Segment> originals = new ArrayList<>();
     final MemoryIndex index = new MemoryIndex();
     /** Damage that a repair has left as it is. */
@@ -46,10 +47,11 @@ public final class NewSegment {
     private long maxTimestamp = -1;
     private int lastEpoch = -1;
 
-    /** @param infix distinguishes the files of a round and a repair of the same segment */
-    NewSegment(SegmentList files, String infix, long base, int indexSpacing, int generation) throws IOException {
+    /** @param repairs true for the file of a repair, whose name differs from that of a round */
+    NewSegment(SegmentList files, boolean repairs, long base, int indexSpacing, int generation) throws IOException {
+        this.repairs = repairs;
         this.disk = files.disk();
-        this.path = files.directory().resolve(Segment.fileName(base) + infix + SUFFIX);
+        this.path = files.directory().resolve(Segment.fileName(base) + (repairs ? ".repair" : "") + SUFFIX);
         this.base = base;
         this.end = base;
         this.originalsEnd = base;

@@ -178,11 +178,11 @@ public final class SealedLog {
 
     /** Blocking: begins the file that is to replace {@code first}, and perhaps the segments behind it. */
     public NewSegment rewrite(SealedSegment first) throws IOException {
-        return new NewSegment(files, "", first.base(), settings.index().storedBytes(), generation);
+        return new NewSegment(files, false, first.base(), settings.index().storedBytes(), generation);
     }
 
     /** Blocking: begins the file that is to replace a damaged segment. */
     public NewSegment repair(SealedSegment damaged) throws IOException {
-        return new NewSegment(files, ".repair", damaged.base(), settings.index().storedBytes(), generation);
+        return new NewSegment(files, true, damaged.base(), settings.index().storedBytes(), generation);
     }
 }

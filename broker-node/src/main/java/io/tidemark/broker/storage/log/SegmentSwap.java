@@ -80,8 +80,8 @@ public final class SegmentSwap {
     /** The aborted transactions whose markers go must leave the index first: they would hide later committed ones. */
     private void storeSettlement() throws IOException {
         Settlement changed = settled.settlement().and(replacement.settlement);
-        boolean copied = replacement.settlement.settledTo() != Settlement.NEUTRAL.settledTo();
-        settled.store(changed, copied ? Removables.unseenFrom(0) : settled.removables());
+        // No round has counted the tombstones and markers of a damaged segment.
+        settled.store(changed, replacement.repairs ? Removables.unseenFrom(0) : settled.removables());
         if (replacement.settlement.purgedTo() > 0) {
             index.deleteAborted(id, 0, changed.forgottenBelow());
         }
