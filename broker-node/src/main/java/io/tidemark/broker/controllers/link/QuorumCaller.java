@@ -72,10 +72,7 @@ final class QuorumCaller implements CommandSender.Caller {
     private final boolean asynchronous;
     private final ExecutorService threads;
 
-    /**
-     * Closes broken connections. The transport can block for 3 s on a hung peer, and new requests must not wait for
-     * that.
-     */
+    /** Closes connections. The transport can block for 3 s on a hung peer, and nothing must wait for that. */
     private final ExecutorService closing;
 
     /** Controllers whose addresses the client knows. New ones are added when controllers join. */
@@ -243,10 +240,17 @@ final class QuorumCaller implements CommandSender.Caller {
         }
     }
 
+    /** Returns at once. The transport keeps a connection until its requests are answered, such as a long poll. */
     @Override
-    public void close() {
+    public synchronized void close() {
         threads.shutdownNow();
-        closing.shutdownNow();
+        if (!closing.isShutdown()) {
+            closing.execute(this::closeConnections);
+            closing.shutdown();
+        }
+    }
+
+    private void closeConnections() {
         try {
             client.close();
         } catch (IOException e) {

@@ -268,5 +268,11 @@ final class RecordFollower implements AutoCloseable {
     public void close() {
         thread.shutdown();
         caller.close();
+        try {
+            // The listener may be writing to the data directory, which closes next.
+            thread.awaitTermination(pollMs, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

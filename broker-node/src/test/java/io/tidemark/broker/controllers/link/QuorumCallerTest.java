@@ -46,6 +46,22 @@ class QuorumCallerTest {
         }
     }
 
+    @Test
+    void unansweredRequestDoesNotDelayTheShutdown() throws Exception {
+        try (StandingStill paused = new StandingStill()) {
+            List<QuorumVoter> voters = QuorumVoter.parseList("1@127.0.0.1:" + paused.port());
+            LinkSettings settings = new LinkSettings("broker-1", voters, "AAAAAAAAAAAAAAAAAAAAAA", QuorumRpc.GRPC, 250);
+            try (QuorumCaller caller = new QuorumCaller(settings, "test", PATIENCE_S * 1_000)) {
+                CompletableFuture<?> poll = caller.read(voters.get(0), new byte[0]);
+                paused.met().get(PATIENCE_S, TimeUnit.SECONDS);
+                assertThat(poll).isNotDone();
+            }
+
+            assertThat(paused.left()).as("the connection outlasts the call").isNotDone();
+            paused.left().get(PATIENCE_S, TimeUnit.SECONDS);
+        }
+    }
+
     /** Accepts a connection and never answers, as the kernel does for a suspended process. */
     private static final class StandingStill implements AutoCloseable {
         private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
