@@ -309,6 +309,8 @@
               <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <!-- To replay inputs, fuzz tests need no instrumentation, which takes many seconds and slows all tests after them. -->
               <jazzer.hooks>false</jazzer.hooks>
+              <!-- As in every process of Tidemark (ProcessStart). -->
+              <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>

@@ -147,9 +147,6 @@ jvm_options() {
   JVM_OPTIONS+=(-Dio.netty.leakDetection.level=disabled -Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled)
   # Netty's first buffer would start the flight recorder's classes, which blocks an event loop for half a second.
   JVM_OPTIONS+=(-Dio.netty.jfr.enabled=false)
-  # Kafka's and Netty's classes copy a node's key into key stores that never leave the memory. Deriving a key for each
-  # of them from a password in 10,000 rounds would cost a second of every start.
-  JVM_OPTIONS+=(-Dkeystore.pkcs12.keyPbeIterationCount=1)
   # After an OutOfMemoryError some threads may be dead, so the node must end completely.
   JVM_OPTIONS+=(-XX:+ExitOnOutOfMemoryError)
   if [[ $JAVA_MAJOR -ge 22 ]]; then

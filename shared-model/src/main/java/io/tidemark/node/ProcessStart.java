@@ -14,6 +14,9 @@ public final class ProcessStart {
      */
     public static void begin() {
         SerialFilter.set();
+        // Kafka's and Netty's classes copy a private key into key stores that never leave the memory. Deriving a key
+        // for each of them from a password in 10,000 rounds would cost a second of every start.
+        System.getProperties().putIfAbsent("keystore.pkcs12.keyPbeIterationCount", "1");
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> end(failure));
     }
 
