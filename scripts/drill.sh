@@ -121,8 +121,12 @@ trap 'exit "$(status_of $?)"' EXIT
 
 require_java
 require_class_path
+archive_options broker
+runner=("$JAVA" -Xmx512m -XX:+UseSerialGC "${ARCHIVE_OPTIONS[@]}")
+# The drill's own nodes share this machine, and the runner's optimizing compiler would take a processor from them.
+[[ -n $cluster_id ]] || runner+=(-XX:TieredStopAtLevel=1)
 drill_main() {
-  "$JAVA" -Xmx512m -XX:+UseSerialGC "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml" \
+  "${runner[@]}" "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml" \
     -cp "$CLASS_PATH" io.tidemark.drill.run.DrillMain "$@"
 }
 if [[ $command == list ]]; then
@@ -219,7 +223,7 @@ run_drill() {
   # If this run ends without a verdict, the report of an earlier one must not be taken for it.
   rm -f "$report/$name$suffix".{txt,json,html}
   # The clients' log, which is full of errors about stopped nodes, goes to a file beside the nodes' logs.
-  "$JAVA" -Xmx512m -XX:+UseSerialGC "-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" \
+  "${runner[@]}" "-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" \
     "-Dtidemark.log.dir=$work/$name/cluster/logs/runner" -cp "$CLASS_PATH" io.tidemark.drill.run.DrillMain \
     --scripts "$(cd "$(dirname "$0")" && pwd -P)" --work "$work/$name" --report "$report" ${secure:+"$secure"} \
     ${kafka[@]+"${kafka[@]}"} ${taken[@]+"${taken[@]}"} "$1" &

@@ -84,8 +84,9 @@ secure_main() {
   done
   require_java
   require_class_path
+  archive_options broker
   # Without a log: Kafka's clients would log the refusals that the program expects, and it reports all others itself.
-  java_tool -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dslf4j.internal.verbosity=WARN \
+  java_tool -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "${ARCHIVE_OPTIONS[@]}" -Dslf4j.internal.verbosity=WARN \
     -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$CLASS_PATH" \
     io.tidemark.broker.secure.SecureMain "${options[@]}" "$@"
 }

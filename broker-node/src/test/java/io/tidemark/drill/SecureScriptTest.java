@@ -3,6 +3,7 @@ package io.tidemark.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.broker.app.NodeClasses;
 import io.tidemark.drill.ScriptsTest.Result;
 import io.tidemark.node.ClientSettings;
 import io.tidemark.tls.Issued;
@@ -62,19 +63,14 @@ class SecureScriptTest {
                         "1 broker 127.0.0.1 " + port + " broker",
                         "set all default.replication.factor=1",
                         "set all ssl.reload.interval.ms=200"));
+        environment.putAll(NodeClasses.environment());
         environment.putAll(Map.of(
                 "PATH",
                 folder.resolve("bin") + ":" + System.getenv("PATH"),
                 "JAVA_TOOL_OPTIONS",
                 "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
-                "TIDEMARK_JVM_OPTS",
-                "-XX:TieredStopAtLevel=1",
-                "TIDEMARK_CLASSPATH",
-                System.getProperty("java.class.path"),
                 "TIDEMARK_INVENTORY",
                 folder.resolve("two.conf").toString(),
-                "TIDEMARK_NAMED",
-                "yes",
                 "TIDEMARK_SSH_CONTROL_DIR",
                 folder.resolve("connections").toString()));
     }

@@ -56,9 +56,11 @@ public final class NodeClasses {
                 "yes",
                 "TIDEMARK_CLASSPATH",
                 FOLDER.resolve("lib") + "/*",
+                // Beside TIDEMARK_CLASSPATH, lib.sh leaves this variable as it is. Nodes and tools both follow it.
+                "CLASS_ARCHIVES",
+                FOLDER.resolve("archives").toString(),
                 "TIDEMARK_JVM_OPTS",
-                "-XX:TieredStopAtLevel=1 -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off -XX:SharedArchiveFile="
-                        + FOLDER.resolve("archives/broker.jsa"));
+                "-XX:TieredStopAtLevel=1");
     }
 
     /** Other processes run tests of the same build at the same time. */
@@ -138,6 +140,8 @@ public final class NodeClasses {
         if (archives.status() != 0) {
             throw new IllegalStateException(archives.output());
         }
+        // The recorded node has both roles.
+        Files.createSymbolicLink(FOLDER.resolve("archives/controller.jsa"), Path.of("broker.jsa"));
     }
 
     private static void pack(Path classes, Path jar) throws IOException {
