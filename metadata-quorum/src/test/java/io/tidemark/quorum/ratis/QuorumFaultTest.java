@@ -82,9 +82,7 @@ class QuorumFaultTest {
     @Test
     void anEntryThatNeverWasVoidsAtMostThePipelineAndNoReplicaDiverges() throws Exception {
         int depth = 64;
-        // The claim is about one leader, which this load must not unseat. Moreover, a controller that refused a call as
-        // a leader and later applied it does not answer a retry of that call until Ratis' retry cache has expired.
-        start(QuorumHarness.patience(9_000));
+        start(UnaryOperator.identity());
         QuorumServer leader = quorum.leader();
         Semaphore room = new Semaphore(depth);
         Queue<QuorumReply.Answer> answers = new ConcurrentLinkedQueue<>();

@@ -30,12 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class QuorumTest {
     private static final QuorumCommand ALLOCATE = new QuorumCommand.AllocateProducerIds(1, 1);
 
-    /**
-     * Ratis sends no heartbeat during a decision, and encoding 5 MB can take as long as the followers
-     * wait. With these settings the term changes only if the leader resigns.
-     */
-    private static final UnaryOperator<QuorumSettings> ONLY_A_RESIGNATION_ELECTS = QuorumHarness.patience(9_000);
-
     @TempDir
     private Path folder;
 
@@ -113,9 +107,10 @@ class QuorumTest {
         }
     }
 
+    /** The term of a single controller changes only if it resigns. */
     @Test
     void oversizedDecisionIsRefusedAndTheLeaderStays() throws Exception {
-        start(QuorumHarness.RPC, ONLY_A_RESIGNATION_ELECTS);
+        quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
         long term = quorum.leader().status().term();
         Map<String, String> large = new HashMap<>();
         for (int i = 0; i < 5; i++) {
@@ -155,7 +150,7 @@ class QuorumTest {
 
     @Test
     void failedDecisionIsAnsweredAndTheLeaderStays() throws Exception {
-        start(QuorumHarness.RPC, ONLY_A_RESIGNATION_ELECTS);
+        start(QuorumHarness.RPC, UnaryOperator.identity());
         long term = quorum.leader().status().term();
         try (HarnessClient client = new HarnessClient(quorum)) {
             QuorumReply.Answer answer =
