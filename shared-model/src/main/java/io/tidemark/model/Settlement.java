@@ -45,10 +45,18 @@ public record Settlement(long settledTo, long purgedTo) {
         return new Settlement(Math.min(settledTo, batches.settledTo), Math.max(purgedTo, batches.purgedTo));
     }
 
-    /** True if nothing that was deleted or aborted returns when this log takes those batches (G1.33, G3.5). */
-    public boolean admits(Settlement batches) {
+    /** True if nothing that was deleted or aborted returns when this log appends those batches (G1.33). */
+    private boolean admits(Settlement batches) {
         Settlement both = and(batches);
         return both.sound() || !sound() && both.purgedTo == purgedTo;
+    }
+
+    /**
+     * G3.5: like {@link #admits}, for batches in the middle of this log. Each side must be settled as far as the other
+     * one may be purged, even if this log is not {@link #sound}.
+     */
+    public boolean admitsInside(Settlement batches) {
+        return batches.sound() && purgedTo <= batches.settledTo && batches.purgedTo <= settledTo;
     }
 
     /**

@@ -35,9 +35,13 @@ class SettlementTest {
                     the range is above all that is purged      | 20 15 | 15 | 0 0   | true
                     the source lacks tombstones of own values  | 10 0  | 5  | 20 15 | false
                     both are settled as far as either is purged| 20 10 | 5  | 15 15 | true
+                    a damaged file, and deleted values there   | 0 20  | 5  | 14 0  | false
+                    a damaged file, and missing tombstones     | 0 20  | 5  | 20 15 | false
+                    a damaged file, and a settled source       | 0 20  | 5  | 20 0  | true
+                    the source has a damaged file              | 30 0  | 5  | 0 20  | false
                     """)
     void repairTakes(String name, String own, long offset, String source, boolean admitted) {
-        assertThat(of(own).admits(of(source).from(offset))).isEqualTo(admitted);
+        assertThat(of(own).admitsInside(of(source).from(offset))).isEqualTo(admitted);
     }
 
     private static Settlement of(String text) {

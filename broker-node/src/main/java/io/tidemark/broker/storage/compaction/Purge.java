@@ -33,6 +33,7 @@ final class Purge {
     private final Settling terms;
     private final long retentionMs;
     private final boolean keepsMarkers;
+    private final long producerExpirationMs;
 
     /** Both are by the time from which a group may go. A segment may be read twice, so it is counted apart. */
     private final NavigableMap<Long, Group> left = new TreeMap<>();
@@ -41,10 +42,14 @@ final class Purge {
     private long segment = -1;
     private long purgedTo;
 
-    Purge(Settling terms, LogSettings.Compaction settings) {
+    /** Makes a round due for the markers that producers need, if nothing else does. */
+    private Removables afterExpiry = Removables.NONE;
+
+    Purge(Settling terms, LogSettings settings) {
         this.terms = terms;
-        this.retentionMs = Math.min(settings.deleteRetentionMs(), LONGEST_RETENTION_MS);
-        this.keepsMarkers = settings.keepsMarkers();
+        this.retentionMs = Math.min(settings.compaction().deleteRetentionMs(), LONGEST_RETENTION_MS);
+        this.keepsMarkers = settings.compaction().keepsMarkers();
+        this.producerExpirationMs = settings.producerIdExpirationMs();
     }
 
     /** Called before the batches of the segment with this base offset are counted, also if that happens again. */
@@ -97,6 +102,15 @@ final class Purge {
         add(leftInSegment, removableFromMs(batch), new Group(bytes, batch.lastOffset(), horizonMs(batch)));
     }
 
+    /** G1.14: notes a marker that is the last batch of its producer. It never counts as overdue. */
+    void staysForItsProducer(BatchHeader marker) {
+        if (marker.baseOffset() < afterExpiry.offset()) {
+            long expiredMs = LongMath.saturatedAdd(terms.nowMs(), producerExpirationMs);
+            long dueMs = Math.max(expiredMs, removableFromMs(marker));
+            afterExpiry = new Removables(0, marker.baseOffset(), Long.MAX_VALUE, dueMs);
+        }
+    }
+
     private static void add(NavigableMap<Long, Group> groups, long fromMs, Group group) {
         groups.merge(fromMs, group, Group::and);
         if (groups.size() > MOST_HORIZONS) {
@@ -110,7 +124,7 @@ final class Purge {
         enter(-1);
         if (left.isEmpty()) {
             // A follower's active segment may have settled batches of its leader.
-            return end < terms.settledTo() ? Removables.unseenFrom(end) : Removables.NONE;
+            return end < terms.settledTo() ? Removables.unseenFrom(end) : afterExpiry;
         }
         Group first = left.firstEntry().getValue();
         long dueMs = LongMath.saturatedAdd(first.horizonMs, retentionMs);

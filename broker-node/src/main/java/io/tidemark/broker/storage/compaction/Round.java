@@ -88,9 +88,7 @@ public final class Round implements AutoCloseable {
         if (producers.isEmpty()) {
             current = 0;
         }
-        this.purge = log.settling() == null
-                ? null
-                : new Purge(log.settling(), log.settings().compaction());
+        this.purge = log.settling() == null ? null : new Purge(log.settling(), log.settings());
         this.sieve = new Sieve(
                 log,
                 keys,

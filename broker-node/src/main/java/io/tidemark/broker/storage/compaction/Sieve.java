@@ -154,6 +154,7 @@ final class Sieve {
     /** Counts a marker that has to wait. */
     private boolean markerGoes(BatchHeader marker) {
         if (needed.contains(marker)) {
+            purge.staysForItsProducer(marker);
             return false;
         }
         boolean goes = purge.takes(marker);
@@ -183,7 +184,7 @@ final class Sieve {
         return batch.baseOffset() < end && aborted.contains(batch);
     }
 
-    /** Counts a batch that has to wait: its marker makes no round due while its producer needs that marker. */
+    /** Counts a batch that has to wait: its marker may stay for much longer (G1.14). */
     private boolean abortedBatchGoes(BatchHeader batch) {
         if (purge == null) {
             return false;

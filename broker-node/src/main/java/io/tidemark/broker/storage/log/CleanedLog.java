@@ -138,7 +138,7 @@ public final class CleanedLog {
         // The settlement of a log that is still being copied is that of the leader, and only a fetch changes it.
         boolean admitted = copyAwaitsSync()
                 ? settlement().and(replacement.settlement).equals(settlement())
-                : settlement().admits(replacement.settlement);
+                : settlement().admitsInside(replacement.settlement);
         List<Segment> unsynced = cleanedTo > synced ? List.copyOf(segments.from(synced)) : List.of();
         return current && admitted
                 ? Optional.of(

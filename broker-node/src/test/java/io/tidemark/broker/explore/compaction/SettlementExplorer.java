@@ -205,7 +205,7 @@ final class SettlementExplorer {
             if (without == Without.LOWERING_AT_A_REPAIR) {
                 batches = Settlement.purged(batches.purgedTo());
             }
-            if (log.settlement().admits(batches) || without == Without.REFUSING_A_REPAIR) {
+            if (log.settlement().admitsInside(batches) || without == Without.REFUSING_A_REPAIR) {
                 becomes.accept(log.replace(offset, source.stored().charAt(offset))
                         .cleans(offset < source.completeFrom() ? source.completeFrom() : 0)
                         .with(log.settlement().and(batches)));

@@ -248,12 +248,17 @@ class PurgeTest {
     }
 
     /** G3.5. */
-    @Test
-    void repairBringsNoValueWhoseTombstoneIsGone() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void repairBringsNoValueWhoseTombstoneIsGone(boolean damagedFile) throws IOException {
         String steps = "a=1 x=1; seal; a; seal";
         TransactionalLog rig = new TransactionalLog(1).write(steps);
         rig.log.settings(rig.log.settings().withSegment(100, Long.MAX_VALUE));
         rig.keyed().settle(ALL, 0).settle(ALL, DAY_MS);
+        if (damagedFile) {
+            rig.disk.replace(TransactionalLog.DIRECTORY.resolve(SettlementFile.FILE), new byte[] {'x'});
+            rig.restart(Stop.KILLED, 3);
+        }
         rig.damage(0);
         rig.scrub(0);
         TransactionalLog source = new TransactionalLog(2).write(steps);
@@ -356,7 +361,7 @@ class PurgeTest {
         }
     }
 
-    /** G1.3: the marker makes no round due, because its producer needs it. */
+    /** G1.3: they do not wait for the marker, which their producer needs. */
     @Test
     void batchesOfALastAbortedTransactionMakeARoundDue() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("1:a=1; ".repeat(50) + "1:abort; seal");
@@ -365,7 +370,24 @@ class PurgeTest {
         assertThat(due(rig, 0, DAY_MS)).isFalse();
         assertThat(due(rig, ALL, DAY_MS)).isTrue();
         assertThat(rig.keyed().settle(ALL, DAY_MS).batches()).hasSizeLessThan(10);
-        assertThat(due(rig, ALL, 9 * DAY_MS)).isFalse();
+        assertThat(due(rig, ALL, 2 * DAY_MS - 1)).isFalse();
+    }
+
+    /** G1.3, G1.14. */
+    @ParameterizedTest
+    @ValueSource(strings = {"commit", "abort"})
+    void logWithoutNewRecordsLosesTheLastMarkerOfAnExpiredProducer(String outcome) throws IOException {
+        TransactionalLog rig = new TransactionalLog(1).write("1:a=1; 1:" + outcome + "; seal");
+        rig.keyed().settle(ALL, 0).settle(ALL, DAY_MS);
+        rig.restart(Stop.KILLED, 2);
+        long expiredMs = DAY_MS + rig.log.settings().producerIdExpirationMs();
+        assertThat(due(rig, ALL, expiredMs - 1)).isFalse();
+
+        rig.log.forgetSilentProducers(Long.MAX_VALUE / 2);
+
+        assertThat(due(rig, ALL, expiredMs)).isTrue();
+        assertThat(rig.keyed().settle(ALL, expiredMs).batches()).noneMatch(RecordBatch::hasProducerId);
+        assertThat(due(rig, ALL, 9 * expiredMs)).isFalse();
     }
 
     /** G1.3. */
