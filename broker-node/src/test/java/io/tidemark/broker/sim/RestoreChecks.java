@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * aside. A partition is in doubt from the restore until its ISR is full again.
  */
 final class RestoreChecks {
-    private static final Pattern WRITER = Pattern.compile("^\\[(\\S+)] .* broker (\\d+) wrote them itself");
+    private static final Pattern WRITER = Pattern.compile("^\\[(?<log>(?<topic>\\S+)-(?<partition>\\d+))] .*"
+            + " broker (?<writer>\\d+) wrote them itself in leader epoch (?<epoch>\\d+)");
 
     /** The known facts about a partition in doubt. */
     private static final class Doubt {
@@ -177,11 +178,23 @@ final class RestoreChecks {
         sim.trace().note("set aside", message);
         Matcher writer = WRITER.matcher(message);
         if (!message.contains("this broker led with them")
-                && !(writer.find() && truncations.contains(writer.group(1) + " " + writer.group(2)))
+                && !(writer.find() && writerDiscards(writer))
                 && IntStream.rangeClosed(1, sim.profile().brokers())
                         .allMatch(id -> sim.machine(id).powerLostAt() < 0)) {
             sim.checks().breached(new Violation("set aside", "no broker has lost data, but " + message));
         }
+    }
+
+    /** A follower may be quicker than a writer that has given way, and truncate first. */
+    private boolean writerDiscards(Matcher message) {
+        int writer = Integer.parseInt(message.group("writer"));
+        if (truncations.contains(message.group("log") + " " + writer)) {
+            return true;
+        }
+        TopicState topic = sim.checks().newest().topic(message.group("topic"));
+        int partition = Integer.parseInt(message.group("partition"));
+        int epoch = Integer.parseInt(message.group("epoch"));
+        return topic != null && topic.partition(partition).history().gaveWaySince(writer, epoch);
     }
 
     /** Receives each new state of a partition. */
