@@ -13,16 +13,20 @@ read_reports() {
 
 has_report() { compgen -G "./*/target/surefire-reports/TEST-*.$1.xml" >/dev/null; }
 
-# Prints each failed test as CLASS#METHOD, sorted.
-# shellcheck disable=SC2016 # the dollars are awk's
-failed_tests() {
+# Prints each test that has a line for which the awk condition $1 holds, as CLASS#METHOD, sorted.
+tests_with() {
   read_reports '
     /^ *<testcase / {
       method = attribute("name"); sub(/[([{].*/, "", method)
       class = attribute("classname"); sub(/.*\./, "", class)
     }
-    /^    <(failure|error)[ >\/]/ { print class "#" method }' | sort -u
+    '"$1"' { print class "#" method }' | sort -u
 }
+
+failed_tests() { tests_with '/^    <(failure|error)[ >\/]/'; }
+
+# Leaves out the tests that lack a right.
+skipped_tests() { tests_with '/^    <skipped[ >\/]/ && !/not allowed here/'; }
 
 print_slowest_classes() {
   read_reports '

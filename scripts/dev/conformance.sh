@@ -101,6 +101,8 @@ run_class() {
   fi
   if [[ $status -ne 0 ]]; then
     printf 'fail\t%s.* -\t0\tthe run of the class ended with status %s\n' "$class" "$status" >>"$results.part"
+  elif [[ ! -s $results.part ]]; then
+    printf 'fail\t%s.* -\t0\tno test of the class was found\n' "$class" >>"$results.part"
   fi
   cat "$results.part" >>"$results"
   awk -F '\t' -v class="${class##*.}" '

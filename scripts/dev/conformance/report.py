@@ -166,7 +166,8 @@ def show(run):
 
 def regressions(run):
     classes = {class_of(name) for name in run}
-    return [
+    broken_classes = [name for name, result in sorted(run.items()) if name.endswith(".* -") and result.outcome == "fail"]
+    return broken_classes + [
         name
         for name, result in sorted(read_stored().items())
         if result.outcome == "pass"

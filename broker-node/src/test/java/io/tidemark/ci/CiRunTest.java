@@ -34,7 +34,7 @@ class CiRunTest {
                 "  <testcase name=\\"shaky(Path)[2]\\" classname=\\"a.$1\\" time=\\"0.1\\">" "$4" >"$reports/TEST-a.$1.xml"
             }
             if [[ $* == *-Drings=long* ]]; then
-              report SlowTest 20.5 0 ''
+              report SlowTest 20.5 0 "$(cat skip 2>/dev/null)"
               [[ -e silent ]] || report SlowerTest 100.5 0 ''
             elif [[ -s failures ]]; then
               left=$(tail -n +2 failures)
@@ -102,7 +102,7 @@ class CiRunTest {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true);
         builder.environment().put("PATH", root.resolve("bin") + ":" + System.getenv("PATH"));
-        builder.environment().remove("TIDEMARK_CLASSPATH");
+        builder.environment().put("TIDEMARK_CLASSPATH", "jars/of/another/build");
         Process process = builder.start();
         output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return process.waitFor();
@@ -179,12 +179,23 @@ class CiRunTest {
     }
 
     @Test
+    void skippedTestFailsTheBuildUnlessItLacksARight() throws Exception {
+        write("skip", "    <skipped message=\"switched off\"/>");
+        fails();
+        assertThat(output).contains("skipped, which fails the build: SlowTest#shaky");
+
+        write("skip", "    <skipped type=\"Aborted\"><![CDATA[Aborted: hosts (not allowed here) is missing");
+        passes();
+    }
+
+    @Test
     void missingSoftwareFailsTheBuildButAMissingRightDoesNot() throws Exception {
         standIn("scripts/dev/test-software.sh", "[[ $1 == install ]] || exit 2");
         write("broker-node/target/left-out/hosts (not allowed here)");
         passes("--part", "2");
         assertThat(calls()).contains("drill.sh run plain").doesNotContain("drill.sh run cut");
         assertThat(output).contains("skipped that need: hosts (not allowed here), for the drill cut");
+        assertThat(output).contains("passed  long 2: drill plain", "skipped  long 2: drill cut");
 
         standIn("scripts/dev/test-software.sh", "[[ $1 == install ]] || exit 1");
         fails("--only", "cut");
