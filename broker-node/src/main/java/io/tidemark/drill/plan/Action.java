@@ -135,10 +135,11 @@ public enum Action {
 
     /** True if the action changes certificates or ACLs. */
     boolean needsSecurity() {
-        return switch (this) {
-            case EXPIRE_CERTIFICATE, RENEW_CERTIFICATE, ROTATE_CERTIFICATES, CHANGE_ACLS -> true;
-            default -> false;
-        };
+        return changesCertificates() || this == CHANGE_ACLS;
+    }
+
+    boolean changesCertificates() {
+        return this == EXPIRE_CERTIFICATE || this == RENEW_CERTIFICATE || this == ROTATE_CERTIFICATES;
     }
 
     /** True if the action applies to a client of the drill and leaves the cluster alone. */

@@ -65,6 +65,10 @@ public record Drill(
         return steps.stream().map(Step::action).anyMatch(Action::needsSecurity);
     }
 
+    public boolean changesCertificates() {
+        return steps.stream().map(Step::action).anyMatch(Action::changesCertificates);
+    }
+
     /** True if the nodes need wall clocks of their own. */
     public boolean jumpsClocks() {
         return steps.stream().anyMatch(step -> step.action() == Action.JUMP_CLOCK);

@@ -52,7 +52,7 @@ final class ClusterMaker {
         }
         ClusterPlan plan = drill.cluster();
         Surroundings surroundings = surroundings(drill, work);
-        DrillCluster cluster = kafka ? kafka(drill, work, surroundings) : tidemark(drill, secure, work, surroundings);
+        DrillCluster cluster = kafka ? kafka(drill, work, surroundings) : tidemark(drill, work, surroundings);
         drill.slowDisks().forEach(node -> surroundings.disks().mount(node, cluster.directory(node)));
         plan.diskMb().forEach((node, size) -> Disks.mount(cluster.directory(node), size));
         if (secure) {
@@ -83,7 +83,7 @@ final class ClusterMaker {
                 drill.jumpsClocks() ? new Clocks(work, drill.cluster().layout().nodes()) : null);
     }
 
-    private DrillCluster tidemark(Drill drill, boolean secure, Path work, Surroundings surroundings) {
+    private DrillCluster tidemark(Drill drill, Path work, Surroundings surroundings) {
         ClusterPlan plan = drill.cluster();
         Path data = work.resolve("cluster");
         Path inventory = work.resolve("cluster.conf");
@@ -91,7 +91,8 @@ final class ClusterMaker {
         if (surroundings.launches()) {
             script.addAll(List.of("env", "TIDEMARK_LAUNCHER=" + surroundings.launcher(work)));
         }
-        write(inventory, inventory(plan, surroundings) + (secure ? "set all ssl.reload.interval.ms=1000\n" : ""));
+        String reload = drill.changesCertificates() ? "set all ssl.reload.interval.ms=1000\n" : "";
+        write(inventory, inventory(plan, surroundings) + reload);
         script.addAll(words("cluster.sh", inventory, data));
         return new DrillCluster(
                 false, true, script, words("metadata-log.sh", inventory, data), data, plan.layout(), surroundings);

@@ -16,10 +16,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -93,9 +93,13 @@ final class Rot {
             throw new DrillException(
                     "rot is refused: " + directory + " has too few old segments; set internal.segment.bytes");
         }
-        Collections.shuffle(old);
-        return old.stream()
+        // Every run damages the same places, in proportion to the length of the log.
+        return new SplittableRandom(flips.size())
+                .doubles()
+                .mapToInt(share -> (int) (share * old.size()))
+                .distinct()
                 .limit(FLIPS_PER_REPLICA)
+                .mapToObj(old::get)
                 .map(batch -> new Flip(partition, batch, stored(batch)))
                 .toList();
     }
