@@ -2,10 +2,10 @@
 # shellcheck shell=bash
 
 # The tools give a controller a few seconds, and on a busy machine they spend those on their own start. Such a report
-# lacks the fields of the cluster, so this waits for one that has reached the running controller.
+# lacks the fields of the cluster, so this asks up to three times for one that has reached the running controller.
 cluster() {
   local output status
-  while true; do
+  for _ in 1 2 3; do
     status=0
     output=$("$ROOT/scripts/cluster.sh" --inventory cluster.conf --data data "$@") || status=$?
     [[ -e data/run/node-101.pid && $output == *"does not answer: no answer within"* ]] || break
@@ -67,6 +67,12 @@ diff-of-orders() {
   local indexes
   mapfile -t indexes < <(metadata-log dump --topic orders --json | grep -oE '^\{"index": ?[0-9]+' | tr -dc '0-9\n')
   metadata-log diff "${indexes[0]}" "${indexes[-1]}" --json
+}
+
+# Prints the names that the sources put into maps, which become JSON objects. Those of StateText label text.
+fields-in-sources() {
+  grep -rhzoE --include='*.java' --exclude=StateText.java '\.put\([[:space:]]*"[a-z][A-Za-z0-9_]*",' \
+    "$ROOT"/*/src/main | tr -d '\n' | tr '\0' '\n' | cut -d '"' -f 2 | LC_ALL=C sort -u
 }
 
 # Writes the program $1, whose body is $2.

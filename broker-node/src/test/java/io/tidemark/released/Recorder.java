@@ -34,6 +34,7 @@ final class Recorder {
         Files.writeString(
                 folder.resolve("scripts.txt"),
                 bash("cd \"$ROOT\"; find -L scripts -maxdepth 2 -name '*.sh' -perm -u+x | sort"));
+        Files.writeString(folder.resolve("fields.txt"), bash("fields-in-sources"));
         copyConfiguration();
         writeNews("mains.txt", mains());
         recordCalls();

@@ -98,6 +98,16 @@ class ReleasedInterfacesTest {
         answersAsTheReleases("session.txt");
     }
 
+    /** Covers the fields of states that the session does not reach, such as damage or a running reassignment. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void sourcesKeepTheNamesOfAllFields(String release) throws Exception {
+        String fields = thisBuild().bash("fields-in-sources", work).out();
+        assertThat(Build.linesOf(file(release, "fields.txt")))
+                .isNotEmpty()
+                .isSubsetOf(fields.lines().toList());
+    }
+
     private void answersAsTheReleases(String fileOfSteps) throws Exception {
         Offer released = new Offer();
         for (String release : releases()) {

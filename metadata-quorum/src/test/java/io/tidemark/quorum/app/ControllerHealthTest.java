@@ -12,10 +12,12 @@ import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.quorum.ratis.QuorumHarness;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -127,6 +129,18 @@ class ControllerHealthTest {
             } finally {
                 Files.move(moved, folder);
             }
+        }
+    }
+
+    @Test
+    void activeControllerReportsTheLagOfTheOthers(@TempDir Path folder) {
+        try (QuorumHarness quorum = QuorumHarness.withCore(folder, 2, QuorumHarness.SESSION_MS)) {
+            List<String> names = new ArrayList<>();
+            new ControllerHealth(quorum.leader(), folder)
+                    .collect(metric -> names.add(metric.name().objectName().toString()));
+
+            int other = quorum.follower().nodeId();
+            assertThat(names).contains("tidemark.controller:type=MetadataLog,name=MemberLag,controller=" + other);
         }
     }
 
