@@ -216,7 +216,6 @@ class SixHostsTest {
         }
         lines.add("set all default.replication.factor=3");
         lines.add("set all min.insync.replicas=2");
-        lines.add("set all controlled.shutdown.max.wait.ms=2000");
         Files.write(directory.resolve("six.conf"), lines);
     }
 

@@ -42,7 +42,7 @@ class QuorumMainTest {
 
     @Test
     void membersCanBeShownTransferredAndRemoved() {
-        try (QuorumHarness quorum = QuorumHarness.withCore(folder, 3, 3_600_000)) {
+        try (QuorumHarness quorum = QuorumHarness.withCore(folder, 3, QuorumHarness.SESSION_MS)) {
             int acting = quorum.leader().nodeId();
             int first = quorum.follower().nodeId();
             int second = 101 + 102 + 103 - acting - first;
@@ -102,7 +102,7 @@ class QuorumMainTest {
 
     @Test
     void withoutAQuorumEachControllersReasonIsShown() {
-        try (QuorumHarness quorum = QuorumHarness.withCore(folder, 1, 3_600_000)) {
+        try (QuorumHarness quorum = QuorumHarness.withCore(folder, 1, QuorumHarness.SESSION_MS)) {
             quorum.leader();
             quorum.kill(101);
             Run run = run(quorum, "members");

@@ -27,7 +27,7 @@ class FirstEntryTest {
             Path directory = Files.createDirectories(root.resolve("controller-" + id));
             files.add(Files.writeString(directory.resolve("quorum.first-users"), "2 4096 YWRtaW4= AQ== Ag== Aw==\n"));
         }
-        try (QuorumHarness quorum = QuorumHarness.withCore(root, 3, 10_000)) {
+        try (QuorumHarness quorum = QuorumHarness.withCore(root, 3, QuorumHarness.SESSION_MS)) {
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> files.stream().noneMatch(Files::exists));

@@ -12,6 +12,7 @@ import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.TestNodes;
+import io.tidemark.quorum.core.BalanceSchedule;
 import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.RecoveryFile;
@@ -62,6 +63,12 @@ public final class QuorumHarness implements AutoCloseable {
     private static final int ELECTION_MIN_MS = 300;
 
     private static final int ELECTION_MAX_MS = 600;
+
+    /** The shipped defaults for snapshots of the metadata, and for preferred and unclean elections. */
+    private static final long SNAPSHOT_MS = 3_600_000;
+
+    private static final long SNAPSHOT_BYTES = 20 << 20;
+    private static final long BALANCE_MS = 300_000;
 
     /**
      * Keeps an idle leader from writing entries, which would change the digest between two looks of a slow test.
@@ -131,8 +138,11 @@ public final class QuorumHarness implements AutoCloseable {
     }
 
     private static Function<String, DecisionMaker> core(long sessionMs) {
-        return clusterId ->
-                new CoreDecisions(new ControllerSettings(clusterId, 1, 1), sessionMs, Math.min(250, sessionMs / 4));
+        return clusterId -> new CoreDecisions(
+                new ControllerSettings(clusterId, 1, 1),
+                sessionMs,
+                Math.min(250, sessionMs / 4),
+                new BalanceSchedule(BALANCE_MS, BALANCE_MS));
     }
 
     /** Settings with which followers replace a leader only after it has been silent for that long, milliseconds. */
@@ -297,8 +307,8 @@ public final class QuorumHarness implements AutoCloseable {
                     rpc,
                     ELECTION_MIN_MS,
                     ELECTION_MAX_MS,
-                    0,
-                    1L << 40,
+                    SNAPSHOT_MS,
+                    SNAPSHOT_BYTES,
                     1 << 20,
                     10_000,
                     5_000,

@@ -44,7 +44,7 @@ class UnsharedStartTest {
     }
 
     private static void comesBack(Path folder, boolean keepsItsLog) throws Exception {
-        try (QuorumHarness quorum = QuorumHarness.withCore(folder, 3, 1_000)) {
+        try (QuorumHarness quorum = QuorumHarness.withCore(folder, 3, QuorumHarness.SESSION_MS)) {
             quorum.converged();
             int stuck = quorum.follower().nodeId();
             List<Integer> all = quorum.voters().stream().map(QuorumVoter::id).toList();
@@ -70,7 +70,7 @@ class UnsharedStartTest {
 
     @Test
     void logWithMetadataIsKept(@TempDir Path folder) throws Exception {
-        try (QuorumHarness quorum = QuorumHarness.withCore(folder, 1, 1_000)) {
+        try (QuorumHarness quorum = QuorumHarness.withCore(folder, 1, QuorumHarness.SESSION_MS)) {
             quorum.converged();
             int id = quorum.leader().nodeId();
             quorum.kill(id);
