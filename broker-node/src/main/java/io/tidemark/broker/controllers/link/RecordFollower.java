@@ -35,6 +35,7 @@ final class RecordFollower implements AutoCloseable {
     private static final int MAX_BYTES = 1024 * 1024;
     private static final int RETRY_MS = 20;
     private static final int MAX_RETRY_MS = 500;
+    private static final int CLOSE_MS = 3_000;
     /**
      * The interval between polls where long polls are not possible: over netty, a waiting request would occupy a thread
      * of the controller.
@@ -270,7 +271,9 @@ final class RecordFollower implements AutoCloseable {
         caller.close();
         try {
             // The listener may be writing to the data directory, which closes next.
-            thread.awaitTermination(pollMs, TimeUnit.MILLISECONDS);
+            if (!thread.awaitTermination(CLOSE_MS, TimeUnit.MILLISECONDS)) {
+                LOG.warn("the last metadata is not applied after {} ms; the shutdown goes on", CLOSE_MS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
