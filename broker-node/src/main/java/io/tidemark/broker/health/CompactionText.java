@@ -76,7 +76,7 @@ final class CompactionText {
             return "wait for min.compaction.lag.ms until " + Instant.ofEpochMilli(backlog.youngUntilMs());
         }
         return switch (backlog.limit()) {
-            case ACTIVE_SEGMENT -> "in the active segment (segment.bytes, segment.ms)";
+            case ACTIVE_SEGMENT -> "in the active segment (segment.bytes, segment.ms, max.compaction.lag.ms)";
             case HIGH_WATERMARK -> "wait for the high watermark";
             case OPEN_TRANSACTION -> "wait for an open transaction";
             case NOT_SYNCED -> "wait for a sync";
