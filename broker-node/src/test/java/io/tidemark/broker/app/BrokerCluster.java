@@ -188,6 +188,14 @@ public final class BrokerCluster implements AutoCloseable {
         nodes.remove(id).close();
     }
 
+    /** Until its fence, a killed broker is still the leader of its partitions in the metadata. */
+    void killAndAwaitFence(int id) {
+        kill(id);
+        Awaitility.await("the fence of broker " + id)
+                .atMost(PATIENCE)
+                .until(() -> quorum.leader().image().broker(id).fenced());
+    }
+
     public String bootstrap() {
         return brokers.values().stream()
                 .map(broker -> broker.endpoints().get(0))

@@ -78,7 +78,7 @@ class UncleanReturnTest {
             assertThat(alone.isr()).containsExactly(leader);
             assertThat(alone.elr()).containsExactly(late);
             assertThat(alone.floor().offset()).isEqualTo(150);
-            cluster.kill(leader);
+            cluster.killAndAwaitFence(leader);
             torn(cluster, late);
             cluster.start(late);
             PartitionState after = awaitLeader(cluster);
@@ -113,7 +113,7 @@ class UncleanReturnTest {
                     .atMost(BrokerCluster.PATIENCE)
                     .until(() -> cluster.partition(TOPIC, 0).floor().kind() == Floor.Kind.KNOWN);
             shortened(cluster, follower);
-            cluster.kill(leader);
+            cluster.killAndAwaitFence(leader);
             cluster.start(follower);
             PartitionState waits = Awaitility.await("that the picture shows the follower's return")
                     .atMost(BrokerCluster.PATIENCE)

@@ -62,6 +62,8 @@ class UnsharedStartTest {
                         Files.createDirectories(current.resolveSibling("sm")).resolve("any"), "");
             }
             all.stream().filter(id -> id != stuck).forEach(quorum::startNode);
+            // The forged entry has a later term than the committed ones, so its controller could win this election.
+            quorum.leader();
             quorum.startNode(stuck);
             ClusterImage image = quorum.converged();
             assertThat(quorum.server(stuck).image().digest()).isEqualTo(image.digest());
