@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -71,6 +72,7 @@ class GroupVersionsTest {
                 for (short version = 0; version <= ApiKeys.FIND_COORDINATOR.latestVersion(); version++) {
                     find(version);
                 }
+                awaitCoordinators();
                 for (short version = 0; version <= ApiKeys.OFFSET_COMMIT.latestVersion(); version++) {
                     classicLife(version, id);
                 }
@@ -87,6 +89,16 @@ class GroupVersionsTest {
         Awaitility.await().atMost(BrokerCluster.PATIENCE).until(() -> {
             FindCoordinatorResponse found = (FindCoordinatorResponse) send(ApiKeys.FIND_COORDINATOR, version, body);
             return found.coordinators().stream().allMatch(row -> row.errorCode() == 0 && row.nodeId() == 1);
+        });
+    }
+
+    /** A broker is named as the coordinator before it has loaded the partitions. These groups lie in all of them. */
+    private void awaitCoordinators() {
+        List<String> groups = IntStream.range(0, 1_000).mapToObj(n -> "g" + n).toList();
+        DescribeGroupsRequestData request = new DescribeGroupsRequestData().setGroups(groups);
+        Awaitility.await().atMost(BrokerCluster.PATIENCE).until(() -> {
+            var answer = (DescribeGroupsResponseData) data(ApiKeys.DESCRIBE_GROUPS, (short) 0, request);
+            return answer.groups().stream().allMatch(group -> group.errorCode() == 0);
         });
     }
 
