@@ -115,6 +115,33 @@
       <artifactId>log4j-slf4j2-impl</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.logging.log4j</groupId>
+      <artifactId>log4j-core</artifactId>
+    </dependency>
+    <!-- These two read the log configurations of Kafka 3 (log4j.properties) and of Kafka 4 (log4j2.yaml). -->
+    <dependency>
+      <groupId>org.apache.logging.log4j</groupId>
+      <artifactId>log4j-1.2-api</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+      <version>${jackson.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- For io.tidemark.junit, which runs in the tests of applications. No node has these. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -325,6 +352,23 @@
             </configuration>
           </execution>
           <execution>
+            <id>pack-junit</id>
+            <phase>install</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="bash" failonerror="true">
+                  <env key="TIDEMARK_CLASSPATH" value="${project.build.directory}/${project.build.finalName}.jar:${project.build.directory}/lib/*"/>
+                  <arg file="${project.basedir}/../scripts/dist.sh"/>
+                  <arg line="--junit --out"/>
+                  <arg file="${project.build.directory}/junit/tidemark-junit.jar"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>tell-left-out</id>
             <phase>verify</phase>
             <goals>
@@ -357,6 +401,23 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
               <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>install-junit</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${project.build.directory}/junit/tidemark-junit.jar</file>
+              <pomFile>${project.build.directory}/junit/tidemark-junit.pom</pomFile>
             </configuration>
           </execution>
         </executions>

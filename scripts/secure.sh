@@ -40,6 +40,7 @@ ssl.truststore.location=$keys/nodes-ca.pem
 listener.name.controller.ssl.client.auth=required
 listener.name.controller.$short
 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+security.strict=true
 health.port=$(health_port "$1")
 health.ssl=true
 health.token.file=$keys/health.token
@@ -97,9 +98,9 @@ send_keys_to() {
   local name=$1 archive=$data/security/nodes/$1.$$.tar status=0
   shift
   [[ $dry_run == yes ]] || (umask 077 && tar -cf "$archive" -C "$data/security/nodes" "$@") || return
-  over_ssh "$name" "test -e $(quoted "$(install_of "$name")/current/bin/secure.sh") \
+  over_ssh "$name" "test -e $(far "$(install_of "$name")/current/bin/secure.sh") \
 || { echo $(quoted "this version of Tidemark is not installed; first run: $(hint deploy)") >&2; exit 1; }; \
-mkdir -p $(quoted "$(data_of "$name")") && cd $(quoted "$(data_of "$name")") && umask 077 && new=security/new-\$\$ \
+mkdir -p $(far "$(data_of "$name")") && cd $(far "$(data_of "$name")") && umask 077 && new=security/new-\$\$ \
 && mkdir -p \$new && tar -xof - -C \$new && for id in $*; do mkdir -p security/nodes/\$id \
 && for file in \$new/\$id/*; do mv -f \$file security/nodes/\$id/ || exit 1; done || exit 1; done \
 && rm -r \$new && : >cluster.secured" "$archive" || status=$?
@@ -171,7 +172,7 @@ secure() {
   up
   secure_main set-up || die "the nodes run with closed ports, but the set-up is not complete; to repeat it: $(hint secure)"
   [[ $dry_run == no ]] || return 0
-  [[ ! -x $(dirname "$0")/kafka.sh ]] || tool="$(quoted "$(dirname "$0")/kafka.sh") topics"
+  [[ ! -x $(dirname "$0")/kafka.sh ]] || tool="$(command_for kafka.sh) topics"
   cat <<TEXT
 the cluster is secured. Keep a copy of $data/security in a safe place: it has the issuers' keys. Try:
 

@@ -1,6 +1,7 @@
 package io.tidemark.config;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Thrown if a configuration is invalid. Contains every problem found, not only the first. */
 public final class ConfigException extends RuntimeException {
@@ -20,6 +21,7 @@ public final class ConfigException extends RuntimeException {
 
     private static String message(String source, List<String> problems) {
         String count = problems.size() == 1 ? "1 problem" : problems.size() + " problems";
-        return source + ": " + count + "\n  - " + String.join("\n  - ", problems);
+        return source + ": " + count + "\n  - "
+                + problems.stream().map(Variables::explain).collect(Collectors.joining("\n  - "));
     }
 }

@@ -1,9 +1,6 @@
 package io.tidemark.config;
 
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,15 +38,14 @@ public final class ConfigReader {
     /** Reads a properties file. Throws ConfigException if it does not exist or cannot be parsed. */
     public static ConfigReader load(Path file) {
         RepeatedKeys properties = new RepeatedKeys();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
+        Map<String, String> written;
+        try {
+            written = SavedText.withHome(SavedText.properties(file, properties));
         } catch (NoSuchFileException e) {
             throw new ConfigException(file.toString(), List.of("the file does not exist"));
         } catch (IOException | IllegalArgumentException e) {
             throw new ConfigException(file.toString(), List.of("cannot be read: " + e.getMessage()));
         }
-        Map<String, String> written = new TreeMap<>();
-        properties.forEach((key, value) -> written.put((String) key, ((String) value).strip()));
         ConfigReader reader = new ConfigReader(file.toString(), written);
         if (!properties.repeated.isEmpty()) {
             reader.warnings.add(
@@ -76,6 +72,10 @@ public final class ConfigReader {
             problem(key + " refers to a value that no provider has: check config.providers and the name behind the"
                     + " provider's");
         }
+    }
+
+    String source() {
+        return source;
     }
 
     /** Returns the keys that were read so far. */
@@ -229,7 +229,9 @@ public final class ConfigReader {
 
     /** Records a problem that concerns more than one value. {@link #finish} will throw. */
     public void problem(String problem) {
-        problems.add(problem);
+        if (!problems.contains(problem)) {
+            problems.add(problem);
+        }
     }
 
     /** Returns harmless findings that should be logged. Complete after {@link #finish}. */

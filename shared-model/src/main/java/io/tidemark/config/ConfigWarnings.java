@@ -11,6 +11,6 @@ final class ConfigWarnings {
     private ConfigWarnings() {}
 
     static void log(Path file, ConfigReader reader) {
-        reader.warnings().forEach(warning -> LOG.warn("{}: {}", file, warning));
+        reader.warnings().forEach(warning -> LOG.warn("{}: {}", file, Variables.explain(warning)));
     }
 }

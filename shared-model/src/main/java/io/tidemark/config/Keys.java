@@ -89,6 +89,10 @@ public final class Keys {
                         .says("Security protocol of each listener name."),
                 number("ssl.reload.interval.ms", 10_000, 10, MAX_INT)
                         .says("Milliseconds between two checks for renewed key stores and trust stores."),
+                flag("security.strict", false)
+                        .says(
+                                "Whether this node refuses what Kafka allows: certificates of nodes that name no role, secrets"
+                                        + " that others can read, and a plain controllers' port beside an authorizer."),
                 integer("health.port", -1, 65_535)
                         .says(
                                 "HTTP port for health and metrics: 0 for any free port, -1 for none; by default 1000 above"

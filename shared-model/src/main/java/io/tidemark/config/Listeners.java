@@ -40,10 +40,9 @@ public record Listeners(List<Listener> bound, List<Listener> advertised, String 
             SecurityProtocol protocol = protocols.getOrDefault(name, SecurityProtocol.PLAINTEXT);
             used.putIfAbsent(protocol, name);
             if (protocol.logsIn()) {
-                reader.problem(
-                        "listener.security.protocol.map: the controllers' listener " + name
-                                + " has the protocol " + protocol
-                                + ", but that port knows nodes by their certificates; use SSL (docs/operating/own-certificates.md)");
+                reader.problem("listener.security.protocol.map: the controllers' listener " + name
+                        + " has the protocol " + protocol
+                        + ", but that port knows nodes by their certificates; use SSL. " + certificatesHint(reader));
             }
         }
         if (used.size() > 1) {
@@ -53,11 +52,24 @@ public record Listeners(List<Listener> bound, List<Listener> advertised, String 
         return Optional.ofNullable(used.get(SecurityProtocol.SSL));
     }
 
-    static Map<String, SecurityProtocol> protocols(ConfigReader reader) {
+    static boolean controllersLogIn(ConfigReader reader) {
+        Map<String, SecurityProtocol> protocols = protocols(reader);
+        return controllers(reader).stream()
+                .map(protocols::get)
+                .anyMatch(protocol -> protocol != null && protocol.logsIn());
+    }
+
+    static String certificatesHint(ConfigReader reader) {
+        return "This command makes the certificates, and prints the lines to change: "
+                + OwnCommand.of("certificates", reader.source());
+    }
+
+    public static Map<String, SecurityProtocol> protocols(ConfigReader reader) {
         return reader.value("listener.security.protocol.map", defaultProtocols(), Listeners::parseProtocols);
     }
 
-    private static Set<String> controllers(ConfigReader reader) {
+    /** Returns the names of the controllers' listeners, in upper case. */
+    public static Set<String> controllers(ConfigReader reader) {
         return reader.value("controller.listener.names", Set.<String>of(), Listeners::parseNames);
     }
 

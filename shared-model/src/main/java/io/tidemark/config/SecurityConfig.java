@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The configuration of TLS, logins and access. It contains secrets, which {@link #toString} leaves out.
@@ -16,7 +19,12 @@ import java.util.Optional;
 public record SecurityConfig(Map<String, String> values, Optional<String> quorumListener) {
     public static final SecurityConfig NONE = new SecurityConfig(Map.of(), Optional.empty());
 
+    public static final String STRICT = "security.strict";
+    public static final String ANONYMOUS = "User:ANONYMOUS";
+
     private static final String AUTHORIZER = "authorizer.class.name";
+    private static final String SUPER_USERS = "super.users";
+    private static final String EVERYONE = "allow.everyone.if.no.acl.found";
 
     public SecurityConfig {
         values = Map.copyOf(values);
@@ -44,12 +52,45 @@ public record SecurityConfig(Map<String, String> values, Optional<String> quorum
         return Optional.ofNullable(values.get(AUTHORIZER)).filter(name -> !name.isEmpty());
     }
 
+    /** U4.12. The values of a node always have the key; those of a tool are strict without it. */
+    public static boolean isStrict(Map<String, String> values) {
+        return !"false".equalsIgnoreCase(values.get(STRICT));
+    }
+
+    public Set<String> superUsers() {
+        return Stream.of(values.getOrDefault(SUPER_USERS, "").split(";"))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    /** True if a resource without an ACL is open to everyone. */
+    public boolean allowsEveryone() {
+        return Boolean.parseBoolean(values.get(EVERYONE));
+    }
+
+    /** Returns the protections that the file suggests and the node lacks. A strict node does not start with any. */
+    public List<String> gaps() {
+        if (authorizer().isEmpty()) {
+            return Stream.of(SUPER_USERS, EVERYONE)
+                    .filter(key -> !values.getOrDefault(key, "").isEmpty())
+                    .map(key -> key + ": without " + AUTHORIZER
+                            + " every client may do everything; set an authorizer or remove the key")
+                    .toList();
+        }
+        return quorumListener.isPresent()
+                ? List.of()
+                : List.of(AUTHORIZER + ": everyone who reaches the controllers' plain port can change the access"
+                        + " lists; map controller.listener.names to SSL in listener.security.protocol.map on all nodes"
+                        + " (docs/operating/own-certificates.md#controllers)");
+    }
+
     @Override
     public String toString() {
         return "SecurityConfig[hidden]";
     }
 
-    /** @param listeners those that this node opens for clients and other brokers */
+    /** @param listeners those that this node opens for clients and other brokers; none for a controller */
     static SecurityConfig read(ConfigReader reader, List<Listener> listeners) {
         reader.number("ssl.reload.interval.ms");
         Optional<String> quorumListener = Listeners.securedControllers(reader);
@@ -59,25 +100,30 @@ public record SecurityConfig(Map<String, String> values, Optional<String> quorum
             reader.problem("quorum.rpc=netty cannot check who calls, so it cannot run beside a secured listener; set"
                     + " quorum.rpc=grpc on all nodes");
         }
-        if (reader.peek(AUTHORIZER).isEmpty()) {
-            refuseWithoutAuthorizer(reader);
-        } else if (quorumListener.isEmpty()) {
-            reader.problem(AUTHORIZER + ": everyone who reaches the controllers' plain port could change the access"
-                    + " lists; map controller.listener.names to SSL in listener.security.protocol.map on all nodes, or"
-                    + " run 'cluster.sh secure' (docs/operating/security.md)");
-        }
-        boolean given = reader.all().keySet().stream()
-                .anyMatch(key -> SecurityKeys.find(key).isPresent());
-        return secured || given ? new SecurityConfig(reader.all(), quorumListener) : NONE;
-    }
-
-    /** These keys promise a protection that only an authorizer gives. */
-    private static void refuseWithoutAuthorizer(ConfigReader reader) {
-        for (String key : List.of("super.users", "allow.everyone.if.no.acl.found")) {
-            if (!reader.peek(key).isEmpty()) {
-                reader.problem(key + ": without " + AUTHORIZER
-                        + " every client may do everything; set an authorizer or remove the key");
+        boolean strict = reader.flag(STRICT);
+        Map<String, String> values = new HashMap<>(reader.all());
+        values.put(STRICT, String.valueOf(strict));
+        SecurityConfig config = new SecurityConfig(values, quorumListener);
+        // The refusal of SASL has the same remedy as these.
+        if (!Listeners.controllersLogIn(reader)) {
+            if (strict) {
+                config.gaps().forEach(reader::problem);
+            } else if (listeners.isEmpty() && config.locksOutPlainCallers()) {
+                reader.problem(AUTHORIZER + ": nodes are " + ANONYMOUS
+                        + " on the controllers' plain port, and that user has" + " no rights; add it to " + SUPER_USERS
+                        + ", or give the port TLS. " + Listeners.certificatesHint(reader));
             }
         }
+        boolean given =
+                values.keySet().stream().anyMatch(key -> SecurityKeys.find(key).isPresent());
+        return secured || given ? config : NONE;
+    }
+
+    /** True if a controller of Kafka with this file would refuse all other nodes (U4.4). */
+    private boolean locksOutPlainCallers() {
+        return authorizer().isPresent()
+                && quorumListener.isEmpty()
+                && !allowsEveryone()
+                && !superUsers().contains(ANONYMOUS);
     }
 }

@@ -77,7 +77,7 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
         requireVersion(file, properties, "tidemark.format.version", FORMAT_VERSION);
         try {
             return new DirectoryIdentity(
-                    Uuids.require(required(file, properties, "cluster.id")),
+                    Uuids.requireOfCluster(required(file, properties, "cluster.id")),
                     Integer.parseInt(required(file, properties, "node.id")),
                     Uuids.require(required(file, properties, "directory.id")));
         } catch (IllegalArgumentException e) {

@@ -1,20 +1,17 @@
 package io.tidemark.node;
 
-import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigException;
-import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ControllerConfig;
-import io.tidemark.config.NodeRole;
+import io.tidemark.config.NodeConfig;
+import io.tidemark.config.SavedText;
 import io.tidemark.model.metadata.MetadataRecord.UserScramCredentialSet;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,12 +50,13 @@ public final class FormatMain {
     /**
      * Returns the exit status: 0 for success, 1 if the directory or the configuration is refused, 2 for wrong usage.
      */
-    static int run(List<String> arguments, PrintStream out, PrintStream err) {
+    public static int run(List<String> arguments, PrintStream out, PrintStream err) {
         Deque<String> rest = new ArrayDeque<>(arguments);
         String command = rest.isEmpty() ? "" : rest.removeFirst();
         try {
             if (HELP.contains(command)
-                    || command.equals("format") && rest.stream().anyMatch(HELP::contains)) {
+                    || (command.equals("format") || RANDOM.contains(command))
+                            && rest.stream().anyMatch(HELP::contains)) {
                 out.println(USAGE);
                 return 0;
             }
@@ -83,26 +81,14 @@ public final class FormatMain {
     }
 
     private static void format(Path config, Options options, PrintStream out) {
-        // An invalid process.roles is reported below, when the configuration of the role is read.
-        ConfigReader reader = ConfigReader.load(config);
-        Set<NodeRole> roles = reader.required("process.roles", Set.of(NodeRole.BROKER), NodeRole::parseList);
-        int nodeId = 0;
-        Set<Path> directories = new LinkedHashSet<>();
-        Path log = null;
+        NodeConfig node = NodeConfig.load(config);
+        int nodeId = node.nodeId();
+        Path log = node.controller().map(ControllerConfig::directory).orElse(null);
         Map<String, String> marks = new HashMap<>();
-        if (roles.contains(NodeRole.CONTROLLER)) {
-            ControllerConfig controller = ControllerConfig.from(ConfigReader.load(config));
-            nodeId = controller.nodeId();
-            log = controller.directory();
-            directories.add(log);
-            marks.putAll(options.beginning.marks(controller));
+        if (log != null) {
+            marks.putAll(options.beginning.marks(node.controller().orElseThrow()));
         } else if (!options.beginning.fitsBrokers()) {
             throw new IllegalArgumentException(config + " is for a broker, and only controllers have first members");
-        }
-        if (roles.contains(NodeRole.BROKER)) {
-            BrokerConfig broker = BrokerConfig.from(ConfigReader.load(config));
-            nodeId = broker.nodeId();
-            directories.add(broker.directory());
         }
         if (!options.users.isEmpty()) {
             if (log != null && options.beginning.beginsCluster()) {
@@ -112,7 +98,7 @@ public final class FormatMain {
                         + ": only the first controllers of a new cluster take users");
             }
         }
-        for (Path directory : directories) {
+        for (Path directory : node.directories()) {
             boolean written = NodeDirectory.format(
                     directory,
                     options.clusterId,
@@ -141,7 +127,7 @@ public final class FormatMain {
                 String option = name(rest);
                 switch (option) {
                     case "-c", "--config" -> configs.add(Path.of(value(option, rest)));
-                    case "-t", "--cluster-id" -> clusterId = Uuids.require(value(option, rest));
+                    case "-t", "--cluster-id" -> clusterId = Uuids.requireOfCluster(value(option, rest));
                     case "-g", "--ignore-formatted" -> ignoreFormatted = true;
                     case "-s", "--standalone" -> beginning = beginning.or(Beginning.ALONE);
                     case "-I", "--initial-controllers" -> beginning = beginning.or(Beginning.with(value(option, rest)));
@@ -165,7 +151,8 @@ public final class FormatMain {
         /** Skips empty lines and those that begin with "#". */
         private static List<UserScramCredentialSet> usersIn(Path file) {
             try {
-                List<UserScramCredentialSet> users = Files.readAllLines(file).stream()
+                List<UserScramCredentialSet> users = SavedText.read(file)
+                        .lines()
                         .filter(line -> !line.isBlank() && !line.strip().startsWith("#"))
                         .map(ScramArgument::parse)
                         .toList();

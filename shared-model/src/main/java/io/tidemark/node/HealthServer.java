@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,13 +24,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Serves the HTTP port of a node: {@code /livez}, {@code /readyz} (200 or 503, with the facts as JSON),
- * {@code /metrics}, and the pages that are added. {@code /} lists all pages. Requests change nothing. The port opens
+ * {@code /insyncz}, {@code /metrics}, and the pages that are added. {@code /} lists all pages. Requests change nothing. The port opens
  * before the node starts its work, so that a long recovery can be watched. {@link HealthGate} secures it.
  */
 public final class HealthServer implements AutoCloseable {
@@ -49,7 +51,7 @@ public final class HealthServer implements AutoCloseable {
     private static final String PROBLEMS = "/problems";
 
     /** Callers that are not admitted get the status codes of these pages. */
-    private static final Set<String> PROBES = Set.of("/livez", "/readyz");
+    private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/insyncz");
 
     private final HttpServer http;
     private final HealthGate gate;
@@ -57,6 +59,8 @@ public final class HealthServer implements AutoCloseable {
     private final ScheduledExecutorService ticker;
     private final Metrics metrics = new Metrics();
     private final boolean partitionBeans;
+    private volatile IntSupplier replicasToRejoin = () -> 0;
+
     /** Created by the first tick. Loading the classes takes time that a starting node needs for other work. */
     private volatile MetricBeans beans;
 
@@ -80,6 +84,7 @@ public final class HealthServer implements AutoCloseable {
         http.createContext("/", this::answer);
         add("/livez", query -> Page.Answer.json(200, Map.of("alive", true)));
         add(WARNINGS, query -> Page.Answer.text(200, ""));
+        warnings(FileWarnings::current);
         add(PROBLEMS, query -> Page.Answer.text(200, ""));
         add(NodeFacts.PATH, query -> Page.Answer.text(200, NodeFacts.ofProcess().text()));
         ready(() -> Readiness.of(false, "starting", Map.of()));
@@ -139,6 +144,23 @@ public final class HealthServer implements AutoCloseable {
             Readiness told = readiness.get();
             return Page.Answer.json(told.ready() ? 200 : 503, told.facts());
         });
+        add("/insyncz", query -> {
+            Readiness told = readiness.get();
+            Map<String, Object> facts = new LinkedHashMap<>(told.facts());
+            boolean inSync = false;
+            if (told.ready()) {
+                int missing = replicasToRejoin.getAsInt();
+                facts.put("replicasToRejoin", missing);
+                inSync = missing == 0;
+            }
+            facts.put("inSync", inSync);
+            return Page.Answer.json(inSync ? 200 : 503, facts);
+        });
+    }
+
+    /** Keeps {@code /insyncz} from succeeding while the count is above 0. It is read only while the node is ready. */
+    public void awaitsReplicas(IntSupplier count) {
+        replicasToRejoin = count;
     }
 
     private static List<String> all(List<Supplier<List<String>>> sources) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * A data directory in use by this process. It is formatted, belongs to this node, and is locked against other processes
@@ -97,7 +98,7 @@ public final class NodeDirectory implements AutoCloseable {
             for (Map.Entry<String, String> mark : marks.entrySet()) {
                 SecretFile.write(path.resolve(mark.getKey()), mark.getValue());
             }
-            new DirectoryIdentity(Uuids.require(clusterId), nodeId, Uuids.random()).write(path);
+            new DirectoryIdentity(Uuids.requireOfCluster(clusterId), nodeId, Uuids.random()).write(path);
         } catch (IOException e) {
             throw new DirectoryException(path + " cannot be formatted: " + reason(e), e);
         }
@@ -142,7 +143,7 @@ public final class NodeDirectory implements AutoCloseable {
      * Gives the directory the mode 700 if the node has any security, so that no other user reaches a file below it
      * (U4.10). The group keeps its access to a directory of root, since that is how volumes are mounted.
      *
-     * @throws DirectoryException if other users keep their access
+     * @throws DirectoryException if other users keep their access to a strict node
      */
     public void restrict(SecurityConfig security) {
         if (security.equals(SecurityConfig.NONE)) {
@@ -157,10 +158,13 @@ public final class NodeDirectory implements AutoCloseable {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
             }
         } catch (IOException e) {
-            throw new DirectoryException(
+            String problem =
                     path + " holds the data of a secured node, and other users must not enter it, but its mode cannot"
-                            + " be changed (" + reason(e) + "); give it to the node's user, or run: chmod o= " + path,
-                    e);
+                            + " be changed (" + reason(e) + "); give it to the node's user, or run: chmod o= " + path;
+            if (SecurityConfig.isStrict(security.values())) {
+                throw new DirectoryException(problem, e);
+            }
+            LoggerFactory.getLogger(NodeDirectory.class).warn(problem);
         }
     }
 

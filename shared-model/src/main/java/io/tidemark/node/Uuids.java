@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import io.tidemark.config.OwnCommand;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -33,6 +34,19 @@ public final class Uuids {
      */
     public static UUID quorumGroup(String clusterId) {
         return UUID.nameUUIDFromBytes(("tidemark:" + clusterId).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns {@code text} if it can be the id of a cluster. As in Kafka that need not be a UUID. Throws
+     * IllegalArgumentException for a text that scripts and files could not hold, or that is probably an option.
+     */
+    public static String requireOfCluster(String text) {
+        if (!text.matches("[\\w-]{22}|(?!-)[\\w.:@+/=-]{1,249}")) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is no id for a cluster: use letters, digits, '.', '_' and '-', or take one from: "
+                            + OwnCommand.of("random-uuid"));
+        }
+        return text;
     }
 
     /** Returns {@code text} if it is a valid id. Throws IllegalArgumentException otherwise. */

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.Keys;
+import io.tidemark.config.Variables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,7 +146,10 @@ public final class Certificates implements AutoCloseable {
             reload();
         }
         List<String> warnings = warnings();
-        warnings.stream().filter(warning -> !logged.contains(warning)).forEach(LOG::warn);
+        warnings.stream()
+                .filter(warning -> !logged.contains(warning))
+                .map(Variables::explain)
+                .forEach(LOG::warn);
         logged = warnings;
     }
 

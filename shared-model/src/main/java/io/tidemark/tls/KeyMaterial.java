@@ -1,5 +1,6 @@
 package io.tidemark.tls;
 
+import io.tidemark.config.SecurityConfig;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,8 +50,11 @@ public record KeyMaterial(
 
     /** Reads the stores. Throws IllegalArgumentException or KafkaException with the reason if they cannot be used. */
     static KeyMaterial read(Map<String, String> keys) throws GeneralSecurityException, IOException {
-        checkMode(keys.getOrDefault(KEY_STORE, ""));
-        AbstractConfig config = new AbstractConfig(BrokerSecurityConfigs.CONFIG_DEF, keys, false);
+        Optional<String> exposed = exposure(keys);
+        if (exposed.isPresent() && SecurityConfig.isStrict(keys)) {
+            throw new IllegalArgumentException(exposed.get());
+        }
+        AbstractConfig config = new AbstractConfig(BrokerSecurityConfigs.CONFIG_DEF, withoutEmptyOfPem(keys), false);
         Class<?> type = config.getClass("ssl.engine.factory.class");
         boolean foreign = type != null && type != DefaultSslEngineFactory.class;
         SslEngineFactory factory = foreign ? (SslEngineFactory) Utils.newInstance(type) : new DefaultSslEngineFactory();
@@ -80,12 +85,24 @@ public record KeyMaterial(
         return material;
     }
 
-    private static void checkMode(String keyStore) throws IOException {
+    /** Lets a listener with PEM files cancel the passwords and inline stores that the node's file has for all listeners. */
+    private static Map<String, String> withoutEmptyOfPem(Map<String, String> keys) {
+        Map<String, String> given = new HashMap<>(keys);
+        given.entrySet()
+                .removeIf(entry -> entry.getValue().isEmpty()
+                        && (entry.getKey().startsWith("ssl.key") && "PEM".equals(keys.get("ssl.keystore.type"))
+                                || entry.getKey().startsWith("ssl.truststore.")
+                                        && "PEM".equals(keys.get("ssl.truststore.type"))));
+        return given;
+    }
+
+    /** Returns the problem if other users can read the key store (U4.10). */
+    private static Optional<String> exposure(Map<String, String> keys) throws IOException {
+        String keyStore = keys.getOrDefault(KEY_STORE, "");
         try {
-            Optional<String> open = keyStore.isEmpty() ? Optional.empty() : SecretFile.problem(Path.of(keyStore));
-            if (open.isPresent()) {
-                throw new IllegalArgumentException(KEY_STORE + ": " + open.get());
-            }
+            return keyStore.isEmpty()
+                    ? Optional.empty()
+                    : SecretFile.problem(Path.of(keyStore)).map(open -> KEY_STORE + ": " + open);
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException(KEY_STORE + ": the file " + keyStore + " does not exist", e);
         }

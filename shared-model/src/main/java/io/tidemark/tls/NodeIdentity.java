@@ -29,7 +29,7 @@ public final class NodeIdentity implements AutoCloseable {
             new ThreadFactoryBuilder().setDaemon(true).setNameFormat("peers").build());
 
     /**
-     * Throws ConfigException if a store is missing or the certificate names no role.
+     * Throws ConfigException if a store is missing or the certificate needs a role and names none.
      *
      * @param keys those from which {@code certificates} were opened
      */
@@ -53,7 +53,7 @@ public final class NodeIdentity implements AutoCloseable {
 
     /**
      * Opens a node's certificate and follows its renewals until {@link #close}; empty if the controllers' port is
-     * plain. Throws ConfigException unless the certificate names this node. A node with both roles is controller-N.
+     * plain. Throws ConfigException if a strict node's certificate does not name it. A node with both roles is controller-N.
      */
     public static Optional<NodeIdentity> ofNode(SecurityConfig security, int nodeId, Set<NodeRole> roles) {
         NodeName.Role role = roles.contains(NodeRole.CONTROLLER) ? NodeName.Role.CONTROLLER : NodeName.Role.BROKER;
@@ -67,7 +67,7 @@ public final class NodeIdentity implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // close() ends the task, and it throws nothing
     private void serveAs(NodeName expected) {
-        if (!name.equals(expected)) {
+        if (trust.rights().strict() && !name.equals(expected)) {
             throw refusal("the certificate names " + name + ", but this node is " + expected
                     + " (process.roles, node.id); set " + SecurityConfig.prefix(certificates.listener())
                     + "ssl.keystore.location to a certificate for " + expected);

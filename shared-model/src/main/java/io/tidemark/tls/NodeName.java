@@ -11,7 +11,7 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 /**
  * The role and the name that a certificate of the nodes' issuer gives its holder (U4.1).
  *
- * @param name the node id of a controller or a broker, or an operator's name
+ * @param name the node id of a controller or a broker, an operator's name, or a principal
  */
 public record NodeName(Role role, String name) {
     private static final Pattern FORM =
@@ -22,7 +22,9 @@ public record NodeName(Role role, String name) {
     public enum Role {
         CONTROLLER,
         BROKER,
-        OPERATOR
+        OPERATOR,
+        /** No certificate names this role. A principal has it by its rights, and may act as every node (U4.12). */
+        ANY_NODE
     }
 
     /** Parses controller-N, broker-N or operator-NAME; empty for any other text. */
@@ -57,13 +59,13 @@ public record NodeName(Role role, String name) {
         }
     }
 
-    /** Returns the node id; -1 for an operator. */
+    /** Returns the node id; -1 for an operator and for a principal. */
     public int id() {
-        return role == Role.OPERATOR ? -1 : Integer.parseInt(name);
+        return role == Role.OPERATOR || role == Role.ANY_NODE ? -1 : Integer.parseInt(name);
     }
 
     @Override
     public String toString() {
-        return role.name().toLowerCase(Locale.ROOT) + "-" + name;
+        return role == Role.ANY_NODE ? name : role.name().toLowerCase(Locale.ROOT) + "-" + name;
     }
 }

@@ -3,8 +3,11 @@ package io.tidemark.tls;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.HealthConfig;
 import io.tidemark.config.HostPort;
+import io.tidemark.config.NodeConfig;
+import io.tidemark.config.SecurityConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +22,9 @@ import javax.net.ssl.SSLSocketFactory;
 public final class Operator {
     public static final String VARIABLE = "TIDEMARK_OPERATOR";
     public static final String PROPERTY = "tidemark.operator";
+
+    /** Marks keys whose certificate is for the health ports only. */
+    private static final String PLAIN_CONTROLLERS = "plain.controllers";
 
     private static final Operator NOBODY = new Operator("", Map.of());
     private static final Map<String, Operator> READ = new ConcurrentHashMap<>();
@@ -48,6 +54,23 @@ public final class Operator {
         }
     }
 
+    /** Makes this process call as the node of that file does, unless the user has named an operator. */
+    public static void actAs(Path file, NodeConfig node) {
+        if (!System.getenv().getOrDefault(VARIABLE, "").isEmpty()) {
+            return;
+        }
+        SecurityConfig security = node.security();
+        Map<String, String> keys = new HashMap<>(security.quorumListener()
+                .or(node.health()::tlsListener)
+                .map(security::ofListener)
+                .orElse(Map.of()));
+        keys.put(HealthConfig.SSL, String.valueOf(node.health().tlsListener().isPresent()));
+        keys.put(PLAIN_CONTROLLERS, String.valueOf(security.quorumListener().isEmpty()));
+        node.health().tokenFile().ifPresent(token -> keys.put(HealthConfig.TOKEN_FILE, token.toString()));
+        READ.put(file.toString(), new Operator(file.toString(), keys));
+        System.setProperty(PROPERTY, file.toString());
+    }
+
     /** Has no cause, because tools print the message of the root cause. */
     private static IOException unusable(String file, ConfigException problem) {
         return new IOException(VARIABLE + "=" + file + ": " + String.join("; ", problem.problems()));
@@ -56,7 +79,9 @@ public final class Operator {
     /** Returns the identity for the controllers' port; empty for a plain port. */
     public Optional<NodeIdentity> identity() throws IOException {
         try {
-            return Optional.ofNullable(certificates).map(own -> new NodeIdentity(own, keys));
+            return Optional.ofNullable(certificates)
+                    .filter(own -> !Boolean.parseBoolean(keys.get(PLAIN_CONTROLLERS)))
+                    .map(own -> new NodeIdentity(own, keys));
         } catch (ConfigException e) {
             throw unusable(file, e);
         }

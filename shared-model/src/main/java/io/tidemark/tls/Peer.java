@@ -3,6 +3,7 @@ package io.tidemark.tls;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 
@@ -11,6 +12,7 @@ public final class Peer {
     private static final String SESSION_KEY = Peer.class.getName();
 
     private final NodeName name;
+    private final Function<String, Optional<NodeName>> acting;
     private final X509Certificate[] chain;
     private final long expiresMs;
     private final Certificates certificates;
@@ -22,8 +24,15 @@ public final class Peer {
     private volatile String lapse;
 
     /** Attaches the new peer to the session of the engine's running handshake. */
-    Peer(NodeName name, X509Certificate[] chain, Certificates certificates, KeyMaterial acceptedBy, SSLEngine engine) {
+    Peer(
+            NodeName name,
+            Function<String, Optional<NodeName>> acting,
+            X509Certificate[] chain,
+            Certificates certificates,
+            KeyMaterial acceptedBy,
+            SSLEngine engine) {
         this.name = name;
+        this.acting = acting;
         this.chain = chain.clone();
         this.expiresMs = Arrays.stream(chain)
                 .mapToLong(certificate -> certificate.getNotAfter().toInstant().toEpochMilli())
@@ -44,6 +53,17 @@ public final class Peer {
 
     public NodeName name() {
         return name;
+    }
+
+    /** Returns the role in which the peer may act now from that address; empty if the ACLs leave it none (U4.12). */
+    public Optional<NodeName> actingFrom(String host) {
+        return acting.apply(host);
+    }
+
+    /** Explains the refusal of a certificate that has neither a role nor rights. */
+    public static String withoutRights(NodeName principal) {
+        return principal
+                + " is no node: add it to super.users on the controllers, or allow it CLUSTER_ACTION on the cluster";
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.tidemark.tls;
 
+import io.tidemark.config.SecurityConfig;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -9,23 +10,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts only certificates that come from a trusted issuer and name a role (U4.1). A server must be a controller:
- * otherwise a broker's key could pose as a controller on the same host. Each accepted connection gets a {@link Peer}.
+ * Accepts only certificates that come from a trusted issuer, and that name a role (U4.1) or have the rights of a node
+ * (U4.12). For a strict caller a server must name a controller: otherwise a broker's key could pose as a controller on
+ * the same host. Each accepted connection gets a {@link Peer}.
  * Works only with an {@link SSLEngine} of {@link FullHandshakes}.
  */
 public final class PeerTrust extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTrust.class);
 
-    private static final String RULES = "ssl.principal.mapping.rules";
+    static final String RULES = "ssl.principal.mapping.rules";
 
     private final Certificates certificates;
     private final String rules;
+    private final NodeRights rights;
+    private final boolean checksHosts;
     /** The session of a connection holds its peer, so a peer leaves this set some time after its connection. */
     private final Set<Peer> peers = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -33,36 +38,65 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     public PeerTrust(Certificates certificates, Map<String, String> keys) {
         this.certificates = certificates;
         this.rules = keys.get(RULES);
+        this.rights = new NodeRights(keys);
+        this.checksHosts = rights.strict() || !"".equals(keys.get("ssl.endpoint.identification.algorithm"));
     }
 
-    /** Returns the name in a certificate. Throws CertificateException with the cure if it has none. */
+    public NodeRights rights() {
+        return rights;
+    }
+
+    /** Returns the name in a certificate. Throws CertificateException with the cure if it needs a role and has none. */
     NodeName name(X509Certificate certificate) throws CertificateException {
-        return NodeName.of(certificate, rules)
-                .orElseThrow(() -> new CertificateException("the certificate " + certificate.getSubjectX500Principal()
-                        + " names no role: its subject, or " + RULES
-                        + ", must give controller-N, broker-N or operator-NAME"));
+        Optional<NodeName> role = NodeName.of(certificate, rules);
+        if (role.isEmpty() && rights.strict()) {
+            throw new CertificateException("the certificate " + certificate.getSubjectX500Principal()
+                    + " names no role: its subject, or " + RULES
+                    + ", must give controller-N, broker-N or operator-NAME, unless "
+                    + SecurityConfig.STRICT + "=false");
+        }
+        return role.orElseGet(() -> byRights(certificate));
+    }
+
+    private NodeName byRights(X509Certificate certificate) {
+        return new NodeName(NodeName.Role.ANY_NODE, rights.principal(certificate));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
         KeyMaterial before = certificates.material();
-        certificates.trustManager().checkClientTrusted(chain, type, engine);
-        accept(name(chain[0]), chain, before, engine);
+        // Where Kafka asks for no certificate, a node's certificate may be for servers only.
+        if (!rights.admitsAnonymous() || !before.trusts(chain)) {
+            certificates.trustManager().checkClientTrusted(chain, type, engine);
+        }
+        NodeName name = name(chain[0]);
+        NodeName anyNode = byRights(chain[0]);
+        // An issuer that gives this node no role may give such names to clients.
+        boolean rolesCount = rights.strict() || NodeName.of(before.own(), rules).isPresent();
+        Optional<NodeName> role = rolesCount && !name.equals(anyNode) ? Optional.of(name) : Optional.empty();
+        // Only this node has its key. Its broker and its tools call with it.
+        boolean itself = !rights.strict() && chain[0].equals(before.own());
+        Function<String, Optional<NodeName>> acting =
+                host -> itself || rights.grants(anyNode.name(), host) ? Optional.of(anyNode) : role;
+        if (acting.apply(null).isEmpty()) {
+            throw new CertificateException(Peer.withoutRights(anyNode));
+        }
+        peers.add(new Peer(name, acting, chain, certificates, before, engine));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
         KeyMaterial before = certificates.material();
-        certificates.trustManager().checkServerTrusted(chain, type, engine);
+        if (checksHosts) {
+            certificates.trustManager().checkServerTrusted(chain, type, engine);
+        } else {
+            certificates.trustManager().checkServerTrusted(chain, type);
+        }
         NodeName name = name(chain[0]);
-        if (name.role() != NodeName.Role.CONTROLLER) {
+        if (rights.strict() && name.role() != NodeName.Role.CONTROLLER) {
             throw new CertificateException("the server has the certificate of " + name + ", not of a controller");
         }
-        accept(name, chain, before, engine);
-    }
-
-    private void accept(NodeName name, X509Certificate[] chain, KeyMaterial stores, SSLEngine engine) {
-        peers.add(new Peer(name, chain, certificates, stores, engine));
+        peers.add(new Peer(name, host -> Optional.of(name), chain, certificates, before, engine));
     }
 
     /** Ends the connections, in both directions, whose certificates have lapsed ({@link Peer#lapse}). */

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /** Tells whether a port speaks TLS, so that a tool can explain a failed request (U7.4). */
-enum PortLanguage {
+public enum PortLanguage {
     TLS,
     PLAIN,
     /** The port refuses connections or does not answer. */
@@ -21,7 +21,7 @@ enum PortLanguage {
     private static final int HANDSHAKE = 0x16;
 
     /** Sends the first message of a handshake and looks at the first byte of the answer. Blocks for up to a second. */
-    static PortLanguage of(String host, int port) {
+    public static PortLanguage of(String host, int port) {
         try (Socket socket = new Socket()) {
             SSLEngine engine = SSLContext.getDefault().createSSLEngine();
             engine.setUseClientMode(true);

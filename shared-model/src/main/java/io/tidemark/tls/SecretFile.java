@@ -1,5 +1,6 @@
 package io.tidemark.tls;
 
+import io.tidemark.config.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,8 +8,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Checks and writes files that only their owner may read (U4.10). */
 public final class SecretFile {
@@ -28,6 +31,14 @@ public final class SecretFile {
                 ? Optional.of("other users can read " + file + " (" + PosixFilePermissions.toString(mode)
                         + "), which holds a secret; run: chmod 600 " + file)
                 : Optional.empty();
+    }
+
+    /** Writes a properties file like {@link #write(Path, String)}, with the keys in order. */
+    public static void write(Path file, Map<String, String> values) throws IOException {
+        StringBuilder text = new StringBuilder();
+        new TreeMap<>(values)
+                .forEach((key, value) -> text.append(SavedText.line(key, value)).append('\n'));
+        write(file, text.toString());
     }
 
     /** Replaces the file in one step, so that a node that reads it never sees a part of it. */

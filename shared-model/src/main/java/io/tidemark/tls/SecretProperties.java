@@ -3,19 +3,19 @@ package io.tidemark.tls;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.Key;
 import io.tidemark.config.References;
+import io.tidemark.config.SavedText;
+import io.tidemark.config.SecurityConfig;
 import io.tidemark.config.SecurityKeys;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Refuses a properties file that holds a secret in clear while other users can read it (U4.10). */
+/** Finds the secrets of a node or a tool that other users can read (U4.10). */
 public final class SecretProperties {
     /** Kafka hides these values too, but certificates are public. */
     private static final Pattern PUBLIC =
@@ -27,24 +27,65 @@ public final class SecretProperties {
 
     private SecretProperties() {}
 
-    /** Returns the values as they are written, with their references. Throws ConfigException with the cure. */
+    /**
+     * Returns the values of a tool's file as they are written, with their references. Throws ConfigException with the cure
+     * if the file is strict and exposes a secret.
+     */
     public static Map<String, String> check(Path file) {
-        try (Reader reader = Files.newBufferedReader(file)) {
-            Properties properties = new Properties();
-            properties.load(reader);
-            Map<String, String> values = new TreeMap<>();
-            properties.forEach((key, value) -> values.put((String) key, ((String) value).strip()));
-            List<String> secrets = values.keySet().stream()
-                    .filter(key -> isSecret(key, values.get(key)))
-                    .toList();
-            Optional<String> open = secrets.isEmpty() ? Optional.empty() : SecretFile.problem(file);
-            if (open.isPresent()) {
-                throw new ConfigException(file.toString(), List.of(String.join(", ", secrets) + ": " + open.get()));
+        try {
+            Map<String, String> values = SavedText.withHome(SavedText.properties(file));
+            Optional<String> open = inClear(file, values);
+            if (open.isPresent() && SecurityConfig.isStrict(values)) {
+                throw new ConfigException(file.toString(), List.of(open.get()));
             }
             return values;
         } catch (IOException | IllegalArgumentException e) {
             throw new ConfigException(file.toString(), List.of("cannot be read: " + e));
         }
+    }
+
+    /** Returns a warning for each file of a node that exposes a secret now: its own, a key store, or its JAAS file. */
+    public static List<String> exposed(Path file, SecurityConfig security) {
+        List<String> warnings = new ArrayList<>();
+        if (security.equals(SecurityConfig.NONE)) {
+            return warnings;
+        }
+        addFinding(warnings, () -> inClear(file, SavedText.properties(file)));
+        new TreeMap<>(security.values()).forEach((key, value) -> {
+            if (key.endsWith(KeyMaterial.KEY_STORE) && !value.isEmpty()) {
+                addFinding(warnings, () -> SecretFile.problem(Path.of(value)).map(open -> key + ": " + open));
+            }
+        });
+        String jaas = System.getProperty("java.security.auth.login.config");
+        if (jaas != null) {
+            addFinding(
+                    warnings,
+                    () -> JAAS_SECRET.matcher(SavedText.read(Path.of(jaas))).find()
+                            ? SecretFile.problem(Path.of(jaas))
+                            : Optional.empty());
+        }
+        return warnings;
+    }
+
+    private interface Look {
+        Optional<String> problem() throws IOException;
+    }
+
+    private static void addFinding(List<String> warnings, Look look) {
+        try {
+            look.problem().ifPresent(warnings::add);
+        } catch (IOException | IllegalArgumentException unreadable) {
+            // The part of the node that needs the file reports that.
+        }
+    }
+
+    private static Optional<String> inClear(Path file, Map<String, String> values) throws IOException {
+        List<String> secrets = values.keySet().stream()
+                .filter(key -> isSecret(key, values.get(key)))
+                .toList();
+        return secrets.isEmpty()
+                ? Optional.empty()
+                : SecretFile.problem(file).map(open -> String.join(", ", secrets) + ": " + open);
     }
 
     private static boolean isSecret(String key, String value) {

@@ -257,8 +257,11 @@ class ConfigReaderTest {
         "super.users, User:admin, set an authorizer",
         "allow.everyone.if.no.acl.found, false, set an authorizer"
     })
-    void protectionThatWouldNotHoldIsRefused(String key, String value, String words) {
-        assertThat(refused(Map.of(key, value)).problems())
+    void protectionThatWouldNotHoldIsAWarningAndRefusedIfStrict(String key, String value, String words) {
+        assertThat(refused(Map.of(key, value, "security.strict", "true")).problems())
+                .isEqualTo(BrokerConfig.from(new ConfigReader("x", with(Map.of(key, value))))
+                        .security()
+                        .gaps())
                 .singleElement()
                 .asString()
                 .startsWith(key)

@@ -98,9 +98,9 @@ class FormatMainTest {
 
     @Test
     void wrongArgumentsAreRefusedInOneLine() {
-        assertThat(run("format", "--config", config.toString(), "--cluster-id", "short"))
+        assertThat(run("format", "--config", config.toString(), "--cluster-id", "two words"))
                 .isEqualTo(2);
-        assertThat(text(err)).contains("'short' is no id").hasLineCount(1);
+        assertThat(text(err)).contains("'two words' is no id").hasLineCount(1);
         assertThat(run("format")).isEqualTo(2);
         assertThat(run("format", "--shrt")).isEqualTo(2);
         assertThat(text(err))

@@ -139,6 +139,7 @@ class HealthGateTest {
     void withAnAuthorizerStrangersGetOnlyTheCodesOfTheProbes() throws IOException {
         start(Map.of("authorizer.class.name", AUTHORIZER));
         assertThat(send(PLAIN, "GET /livez")).contains(" 200 ").endsWith("\r\n\r\n");
+        assertThat(send(PLAIN, "GET /insyncz")).contains(" 503 ").endsWith("\r\n\r\n");
         assertThat(send(PLAIN, "GET /readyz")).contains(" 503 ").endsWith("\r\n\r\n");
         assertThat(send(PLAIN, "GET /topics", TOKEN)).contains(" 401 ", "neither health.token.file nor health.ssl");
     }

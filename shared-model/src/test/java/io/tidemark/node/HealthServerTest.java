@@ -38,6 +38,10 @@ class HealthServerTest {
                     .isEqualTo("{\"ready\":false,\"state\":\"recovering\",\"logs\":7}\n");
             ready.set(true);
             assertThat(get(server.port(), "/readyz").status()).isEqualTo(200);
+            assertThat(get(server.port(), "/insyncz").status()).isEqualTo(200);
+            server.awaitsReplicas(() -> 2);
+            assertThat(get(server.port(), "/insyncz").status()).isEqualTo(503);
+            assertThat(get(server.port(), "/insyncz").body()).contains("\"replicasToRejoin\":2");
         }
     }
 

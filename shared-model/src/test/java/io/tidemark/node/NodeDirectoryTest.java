@@ -134,7 +134,7 @@ class NodeDirectoryTest {
         assertRefused(parent, "is not a data directory of Tidemark");
         Files.writeString(meta, known + "tidemark.format.version=2\n");
         assertRefused(parent, "tidemark.format.version=2, but this version knows only 1");
-        Files.writeString(meta, known.replace(CLUSTER, "short") + "tidemark.format.version=1\n");
+        Files.writeString(meta, known.replace(CLUSTER, "two words") + "tidemark.format.version=1\n");
         assertRefused(parent, "is damaged");
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.ClusterFeatures;
+import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.LinkSettings;
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
 import io.tidemark.broker.net.ListenerSecurity;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,7 @@ public final class Broker {
     private final Parts parts = new Parts();
     private final BrokerHealth health;
     private final BrokerThreads threads;
+    private final QuorumWiring quorum;
     private final LoopWiring loops;
     private final List<Endpoint> endpoints;
     private volatile long brokerEpoch = -1;
@@ -58,6 +61,17 @@ public final class Broker {
     }
 
     Broker(BrokerConfig config, NodeDirectory node, QuorumRpc rpc, Consumer<String> fatal, BrokerHealth health)
+            throws IOException, InterruptedException {
+        this(config, node, rpc, fatal, health, Interference.NONE);
+    }
+
+    Broker(
+            BrokerConfig config,
+            NodeDirectory node,
+            QuorumRpc rpc,
+            Consumer<String> fatal,
+            BrokerHealth health,
+            Interference interference)
             throws IOException, InterruptedException {
         NativeLibraries.load();
         this.health = health;
@@ -80,7 +94,7 @@ public final class Broker {
         // Tasks that are still running need the index, which the storage closes.
         this.threads = new BrokerThreads(broker.id());
         parts.add(Part.onClose(threads::stop));
-        QuorumWiring quorum = parts.add(new QuorumWiring(broker, link, storage, threads, new AsMember()));
+        this.quorum = parts.add(new QuorumWiring(broker, link, storage, threads, new AsMember()));
         parts.add(Part.onClose(secured::close));
         parts.add(access);
         NetworkWiring network = parts.add(new NetworkWiring(broker, secured));
@@ -89,8 +103,8 @@ public final class Broker {
         Partitions partitions = loops.partitions();
         parts.add(Part.onOrderlyClose(network.server()::unbind));
         parts.add(Part.onOrderlyClose(health::close));
-        Heartbeats heartbeats =
-                parts.add(new Heartbeats(broker, quorum, loops.hosts(), health, storage.worthWarmingUp()));
+        Heartbeats heartbeats = parts.add(
+                new Heartbeats(broker, quorum, loops.hosts(), health, storage.worthWarmingUp(), interference));
         parts.add(new Upkeep(broker, threads, jobs, storage.room(), loops, health.clocks()));
         CoordinatorWiring coordinators =
                 parts.add(new CoordinatorWiring(broker, partitions, quorum.link(), network, access));
@@ -103,13 +117,14 @@ public final class Broker {
         ApiDispatcher.Builder apis = new ApiDispatcher.Builder(broker.image(), node.clusterId(), broker.id())
                 .features(new ClusterFeatures(config.transactions().version()));
         parts.register(new Registry(apis, health, jobs));
-        this.endpoints = network.bind(quotas.around(apis.build()));
+        this.endpoints = network.bind(quotas.around(interference.around(apis.build())));
     }
 
     private final class AsMember implements QuorumWiring.Member {
         @Override
         public List<Endpoint> endpoints() {
-            return endpoints;
+            return Stream.concat(endpoints.stream(), health.endpoint(endpoints.get(0)).stream())
+                    .toList();
         }
 
         @Override
@@ -144,6 +159,10 @@ public final class Broker {
     /** Returns the port of the health server, -1 if there is none. */
     int healthPort() {
         return health.port();
+    }
+
+    QuorumPort controllers() {
+        return quorum.link();
     }
 
     /** For tests that make a partition fail. */

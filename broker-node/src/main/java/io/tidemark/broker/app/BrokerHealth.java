@@ -6,6 +6,7 @@ import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.LagTrend;
 import io.tidemark.broker.health.MetadataWatch;
 import io.tidemark.broker.health.RecoveryProgress;
+import io.tidemark.broker.health.Rejoining;
 import io.tidemark.broker.health.ServerMetrics;
 import io.tidemark.broker.health.SessionWatch;
 import io.tidemark.broker.health.SlowMachine;
@@ -16,6 +17,7 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Departures;
+import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.MetricSource;
@@ -29,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -164,6 +167,8 @@ final class BrokerHealth {
                 image.get(),
                 broker.epoch().getAsLong(),
                 metadata.behindMs(image.get().index(), MonoClock.SYSTEM.now().ms()));
+        Rejoining rejoining = new Rejoining(config.nodeId());
+        server.awaitsReplicas(() -> rejoining.missingIn(image.get()));
         server.ready(() -> readiness(image.get(), broker.epoch().getAsLong(), lease, MonoClock.SYSTEM.now()));
     }
 
@@ -236,6 +241,15 @@ final class BrokerHealth {
     /** Returns the port of the health server, -1 if there is none. */
     int port() {
         return server == null ? -1 : server.port();
+    }
+
+    /** Returns the health port as other machines reach it, which use that listener; empty if there is none. */
+    Optional<Endpoint> endpoint(Endpoint interBroker) {
+        String host = config.health().host();
+        boolean everywhere = Set.of("", "0.0.0.0", "::").contains(host);
+        return server == null
+                ? Optional.empty()
+                : Optional.of(new Endpoint(Endpoint.HEALTH, everywhere ? interBroker.host() : host, port()));
     }
 
     void close() {

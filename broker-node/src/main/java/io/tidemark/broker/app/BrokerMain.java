@@ -4,9 +4,9 @@ import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigException;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DiskReserve;
+import io.tidemark.node.FileWarnings;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.ProcessStart;
-import io.tidemark.tls.SecretProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -29,7 +29,7 @@ public final class BrokerMain {
         try {
             Path file = Path.of(arguments[0]);
             BrokerConfig config = BrokerConfig.load(file);
-            SecretProperties.check(file);
+            FileWarnings.check(file, config.security());
             NodeDirectory node = NodeDirectory.open(config.directory(), config.nodeId());
             DataPathClasses.load();
             Broker broker = new Broker(config, node, config.rpc(), BrokerMain::halt);

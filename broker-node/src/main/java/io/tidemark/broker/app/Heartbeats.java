@@ -14,6 +14,7 @@ final class Heartbeats implements Part {
     private final QuorumWiring quorum;
     private final AllHosts hosts;
     private final BrokerHealth health;
+    private final Interference interference;
     /**
      * Term of the controller that answered last, -1 before the first answer. Used only by the thread of the heartbeats.
      */
@@ -25,7 +26,14 @@ final class Heartbeats implements Part {
     private final CountDownLatch shutdownGranted = new CountDownLatch(1);
 
     /** @param warming true if the heartbeats keep the session alive but ask to stay fenced, until {@link #warmedUp} */
-    Heartbeats(BrokerContext broker, QuorumWiring quorum, AllHosts hosts, BrokerHealth health, boolean warming) {
+    Heartbeats(
+            BrokerContext broker,
+            QuorumWiring quorum,
+            AllHosts hosts,
+            BrokerHealth health,
+            boolean warming,
+            Interference interference) {
+        this.interference = interference;
         this.broker = broker;
         this.quorum = quorum;
         this.hosts = hosts;
@@ -51,7 +59,7 @@ final class Heartbeats implements Part {
 
     @Override
     public void start() {
-        quorum.link().heartbeats(this::next, (answer, sent) -> {
+        quorum.link().heartbeats(() -> interference.silent() ? null : next(), (answer, sent) -> {
             answered(answer, sent);
             quorum.failures().controllerAnswered(answer.term());
         });

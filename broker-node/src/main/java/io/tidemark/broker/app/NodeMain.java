@@ -18,6 +18,7 @@ public final class NodeMain {
             System.err.println("usage: NodeMain FILE.properties");
             System.exit(2);
         }
+        LogVariables.apply(System.getenv());
         Set<NodeRole> roles = Set.of(NodeRole.BROKER);
         try {
             ConfigReader reader = ConfigReader.load(Path.of(arguments[0]));

@@ -25,6 +25,7 @@ final class QuorumWiring implements Part {
 
     /** The broker, as it takes part in its registration and receives the metadata. */
     interface Member {
+        /** Returns the listeners, and then the health port. */
         List<Endpoint> endpoints();
 
         void registered(long brokerEpoch);
@@ -72,13 +73,20 @@ final class QuorumWiring implements Part {
     @Override
     public void start() throws IOException, InterruptedException {
         int level = history.requireSame();
-        long epoch = BrokerRegistration.register(link, registration().at(level), broker.stopping());
+        QuorumCommand.RegisterBroker registration = registration();
+        long epoch = BrokerRegistration.register(link, registration.at(level), broker.stopping());
         // Must happen before any record is acknowledged under this epoch.
         storage.judged(epoch);
         member.registered(epoch);
         LOG.info("registered with broker epoch {}", epoch);
         link.follow(feed);
         feed.awaitFirst();
+        // A new cluster reports level 1 until it has its first entry. The same incarnation only amends (R7.2).
+        QuorumCommand.RegisterBroker complete =
+                registration.at(broker.image().get().level());
+        if (!complete.endpoints().equals(registration.at(level).endpoints())) {
+            BrokerRegistration.register(link, complete, broker.stopping());
+        }
     }
 
     private QuorumCommand.RegisterBroker registration() {

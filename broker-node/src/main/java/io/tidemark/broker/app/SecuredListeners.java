@@ -16,6 +16,8 @@ import io.tidemark.node.CertificateMetrics;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;
 import io.tidemark.tls.Certificates;
+import io.tidemark.tls.NodeName;
+import io.tidemark.tls.NodeRights;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,7 +100,9 @@ final class SecuredListeners implements MetricSource {
                         tls,
                         logins,
                         interBroker,
-                        interBroker && encrypted ? ofANode(tls.certificates()) : chain -> false,
+                        interBroker && encrypted
+                                ? ofANode(tls.certificates()).and(withRole(tls.certificates(), keys))
+                                : chain -> false,
                         () -> image.get().index() >= 0,
                         deadlines));
     }
@@ -129,6 +133,22 @@ final class SecuredListeners implements MetricSource {
         return nodes.isPresent()
                 ? nodes.get()::trusts
                 : chain -> listener.material().ownTrust();
+    }
+
+    /**
+     * Certificates that were made for Kafka may look like roles by chance, as those of the hosts broker-1 and controller-1
+     * do. So their names count only if this broker's own certificate names it, and a super user stays one (U4.12).
+     */
+    private static Predicate<X509Certificate[]> withRole(Certificates listener, Map<String, String> keys) {
+        if (SecurityConfig.isStrict(keys)) {
+            return chain -> true;
+        }
+        NodeName self = new NodeName(NodeName.Role.BROKER, keys.getOrDefault("node.id", keys.get("broker.id")));
+        NodeRights rights = new NodeRights(keys);
+        return chain -> listener.own() != null
+                && NodeName.of(listener.own(), keys.get("ssl.principal.mapping.rules"))
+                        .equals(Optional.of(self))
+                && !rights.isSuperUser(chain[0]);
     }
 
     private Logins kept(Logins logins) {

@@ -7,11 +7,11 @@ import io.tidemark.config.ControllerConfig;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DiskReserve;
 import io.tidemark.node.DiskSpace;
+import io.tidemark.node.FileWarnings;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.app.ControllerNode;
-import io.tidemark.tls.SecretProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -35,9 +35,9 @@ public final class StandaloneMain {
         try {
             Path file = Path.of(arguments[0]);
             ControllerConfig controllerConfig = ControllerConfig.load(file);
-            SecretProperties.check(file);
             // The same file has the same warnings.
             BrokerConfig brokerConfig = BrokerConfig.from(ConfigReader.load(file));
+            FileWarnings.check(file, brokerConfig.security());
             NodeDirectory node = NodeDirectory.open(brokerConfig.directory(), brokerConfig.nodeId());
             NodeDirectory metadata = controllerConfig.directory().equals(node.path())
                     ? node

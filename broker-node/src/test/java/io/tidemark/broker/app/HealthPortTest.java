@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.health.WhyMain;
+import io.tidemark.model.metadata.Endpoint;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -67,6 +68,14 @@ class HealthPortTest {
             cluster.start(victim);
             cluster.awaitIsr(TOPIC, 0, 3);
             List<Integer> all = ports(cluster, 1, 2, 3);
+            Awaitility.await("the returned broker is in sync")
+                    .atMost(BrokerCluster.PATIENCE)
+                    .until(() ->
+                            Scrape.get(cluster.healthPort(victim), "/insyncz").status() == 200);
+            for (int id = 1; id <= 3; id++) {
+                assertThat(cluster.image().broker(id).endpoint(Endpoint.HEALTH).port())
+                        .isEqualTo(cluster.healthPort(id));
+            }
             Awaitility.await("all clear")
                     .atMost(BrokerCluster.PATIENCE)
                     .until(() -> Scrape.sum(all, UNDER_REPLICATED) == 0);

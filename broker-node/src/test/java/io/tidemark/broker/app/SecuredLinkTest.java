@@ -52,14 +52,24 @@ class SecuredLinkTest {
     private BrokerConfig config(Map<String, String> tls) {
         Map<String, String> file = new HashMap<>(tls);
         file.putAll(Map.of(
-                "process.roles", "broker",
-                "node.id", "1",
-                "log.dirs", data.toString(),
-                "controller.quorum.voters", quorum.voters().get(0).toString(),
-                "controller.listener.names", "CONTROLLER",
-                "listener.security.protocol.map", "CONTROLLER:SSL,PLAINTEXT:PLAINTEXT",
-                "listeners", "PLAINTEXT://127.0.0.1:0",
-                "num.network.threads", "1"));
+                "process.roles",
+                "broker",
+                "node.id",
+                "1",
+                "log.dirs",
+                data.toString(),
+                "controller.quorum.voters",
+                quorum.voters().get(0).toString(),
+                "controller.listener.names",
+                "CONTROLLER",
+                "listener.security.protocol.map",
+                "CONTROLLER:SSL,PLAINTEXT:PLAINTEXT",
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0",
+                "security.strict",
+                "true",
+                "num.network.threads",
+                "1"));
         return BrokerConfig.from(new ConfigReader("test", file));
     }
 

@@ -6,12 +6,12 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DiskReserve;
 import io.tidemark.node.EarlyClasses;
+import io.tidemark.node.FileWarnings;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.Threads;
 import io.tidemark.quorum.ratis.FatalHandler;
-import io.tidemark.tls.SecretProperties;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ public final class ControllerMain {
 
     private static void run(Path file) throws IOException, InterruptedException {
         ControllerConfig config = ControllerConfig.load(file);
-        SecretProperties.check(file);
+        FileWarnings.check(file, config.security());
         NodeDirectory directory = NodeDirectory.open(config.directory(), config.nodeId());
         // Producers wait for the first leader change, which would load these classes.
         EarlyClasses.load(PartitionId.class, "io.tidemark.model.");

@@ -2,6 +2,7 @@ package io.tidemark.quorum.core;
 
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
@@ -87,7 +88,7 @@ public final class RivalProcesses {
     }
 
     private static String words(Rival rival) {
-        String listeners = rival.command().endpoints().stream()
+        String listeners = Endpoint.listeners(rival.command().endpoints()).stream()
                 .map(endpoint -> endpoint.host() + ":" + endpoint.port())
                 .collect(Collectors.joining(", "));
         boolean copy = Registration.sharesDirectory(rival.holder(), rival.command());

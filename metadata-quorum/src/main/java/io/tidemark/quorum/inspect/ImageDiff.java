@@ -4,6 +4,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
 import io.tidemark.model.metadata.Requester;
@@ -160,7 +161,9 @@ final class ImageDiff {
                 0,
                 "epoch=" + broker.epoch() + " " + StateText.state(broker) + " incarnation=" + broker.incarnationId()
                         + " "
-                        + broker.endpoints().stream().map(RecordFields::of).toList());
+                        + Endpoint.listeners(broker.endpoints()).stream()
+                                .map(RecordFields::of)
+                                .toList());
         return String.join(" ", details);
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.inspect;
 
+import io.tidemark.node.Moment;
 import io.tidemark.node.ProcessStart;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -78,7 +79,8 @@ public final class MetadataLogMain implements Runnable {
     }
 
     /** Returns the exit status. */
-    static int run(PrintStream out, PrintStream err, boolean outTerminal, boolean errTerminal, String... arguments) {
+    public static int run(
+            PrintStream out, PrintStream err, boolean outTerminal, boolean errTerminal, String... arguments) {
         CommandLine command = new CommandLine(new MetadataLogMain(out, err, outTerminal, errTerminal));
         command.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
         command.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
@@ -88,7 +90,7 @@ public final class MetadataLogMain implements Runnable {
         command.getSubcommands().values().forEach(MetadataLogMain::describe);
         return command.execute(Stream.of(arguments)
                 // Otherwise the parser takes it for an option.
-                .map(word -> word.startsWith("-") && Point.isRelative(word) ? "now" + word : word)
+                .map(word -> word.startsWith("-") && Moment.isRelative(word) ? "now" + word : word)
                 .toArray(String[]::new));
     }
 

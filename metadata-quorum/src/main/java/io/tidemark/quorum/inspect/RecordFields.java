@@ -80,7 +80,10 @@ final class RecordFields {
         fields.put("incarnation", record.incarnationId());
         fields.put("directories", record.directoryIds());
         fields.put(
-                "endpoints", record.endpoints().stream().map(RecordFields::of).toList());
+                "endpoints",
+                Endpoint.listeners(record.endpoints()).stream()
+                        .map(RecordFields::of)
+                        .toList());
         fields.put("rack", record.rack());
         fields.put("bootEvidence", record.bootEvidence());
         fields.put("minLevel", record.minLevel());

@@ -3,6 +3,7 @@ package io.tidemark.quorum.inspect;
 import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.quorum.status.ClusterStatus;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -52,7 +53,9 @@ final class StateJson {
         row.put("rack", broker.rack());
         row.put(
                 "endpoints",
-                List.copyOf(broker.endpoints().stream().map(RecordFields::of).toList()));
+                List.copyOf(Endpoint.listeners(broker.endpoints()).stream()
+                        .map(RecordFields::of)
+                        .toList()));
         row.put("bootEvidence", broker.bootEvidence());
         row.put("minLevel", broker.minLevel());
         row.put("maxLevel", broker.maxLevel());

@@ -2,6 +2,7 @@ package io.tidemark.quorum.inspect;
 
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionText;
 import io.tidemark.quorum.status.ClusterStatus;
 import java.util.ArrayList;
@@ -52,7 +53,9 @@ final class StateText {
         for (BrokerState broker : brokers) {
             lines.add("broker " + broker.id() + " epoch=" + broker.epoch() + " " + state(broker)
                     + (broker.rack().isEmpty() ? "" : " rack=" + broker.rack()) + " "
-                    + broker.endpoints().stream().map(RecordFields::of).collect(Collectors.joining(","))
+                    + Endpoint.listeners(broker.endpoints()).stream()
+                            .map(RecordFields::of)
+                            .collect(Collectors.joining(","))
                     + " incarnation=" + broker.incarnationId());
         }
     }

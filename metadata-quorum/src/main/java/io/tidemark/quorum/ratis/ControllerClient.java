@@ -78,7 +78,7 @@ public final class ControllerClient implements Closeable {
 
     private byte[] askOnce(QuorumQuery query) throws IOException {
         try {
-            return send(query);
+            return send(query, 0);
         } catch (IOException e) {
             // The explanation has no cause, because callers print the message of the root cause.
             throw TlsFailures.explain(controller, identity, e)
@@ -87,7 +87,13 @@ public final class ControllerClient implements Closeable {
         }
     }
 
-    private byte[] send(QuorumQuery query) throws IOException {
+    /** Returns the status also of a controller that has committed nothing; null if it has too much for one answer. */
+    QuorumQuery.StatusAnswer smallStatus() throws IOException {
+        byte[] answer = send(new QuorumQuery.Status(), -1);
+        return AnswerParts.of(answer) == null ? QueryCodec.decodeStatus(answer) : null;
+    }
+
+    private byte[] send(QuorumQuery query, long committed) throws IOException {
         RaftClientReply reply = client.getClientRpc()
                 .sendRequest(RaftClientRequest.newBuilder()
                         .setClientId(client.getId())
@@ -95,7 +101,7 @@ public final class ControllerClient implements Closeable {
                         .setGroupId(client.getGroupId())
                         .setCallId(CallId.getAndIncrement())
                         .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(QueryCodec.encode(query))))
-                        .setType(RaftClientRequest.staleReadRequestType(0))
+                        .setType(RaftClientRequest.staleReadRequestType(committed))
                         .build());
         if (!reply.isSuccess()) {
             throw reply.getException();

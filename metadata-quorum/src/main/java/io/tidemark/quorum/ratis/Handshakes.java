@@ -16,11 +16,13 @@ import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalNettyServerCredentials;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettySslContextServerCredentials;
+import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
@@ -55,13 +57,39 @@ final class Handshakes implements InternalProtocolNegotiator.ProtocolNegotiator 
             /** The transport has added its TLS by the first bytes. A caller that sends none is not logged. */
             @Override
             public void channelRead(ChannelHandlerContext context, Object bytes) {
-                logFailure(
-                        context.pipeline().get(SslHandler.class),
-                        context.channel().remoteAddress());
+                SslHandler connection = context.pipeline().get(SslHandler.class);
+                logFailure(connection, context.channel().remoteAddress());
+                ByteBuf first = (ByteBuf) bytes;
+                if (first.getByte(first.readerIndex()) == 0) {
+                    context.pipeline().addAfter(context.name(), null, new KafkaCaller());
+                } else {
+                    context.pipeline()
+                            .addAfter(context.pipeline().context(connection).name(), null, new WithoutHttp(connection));
+                }
                 context.pipeline().remove(this);
                 context.fireChannelRead(bytes);
             }
         };
+    }
+
+    /** Takes a caller for a Kafka client if its handshake has not asked for HTTP/2. */
+    private static final class WithoutHttp extends ChannelInboundHandlerAdapter {
+        private final SslHandler connection;
+
+        WithoutHttp(SslHandler connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof SslHandshakeCompletionEvent done
+                    && done.isSuccess()
+                    && connection.applicationProtocol() == null) {
+                context.pipeline().replace(this, null, new KafkaCaller());
+            } else {
+                context.fireUserEventTriggered(event);
+            }
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the listener handles the result

@@ -3,10 +3,13 @@ package io.tidemark.quorum.ratis;
 import io.tidemark.model.codec.CommandCodec;
 import io.tidemark.node.Complaints;
 import io.tidemark.tls.NodeIdentity;
+import io.tidemark.tls.NodeName;
 import io.tidemark.tls.Peer;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -77,7 +80,7 @@ final class PortGuard implements ServerInterceptor {
         PortGuard guard = new PortGuard(identity.isPresent());
         CommitBound bound = new CommitBound();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, services) -> {
-            identity.ifPresent(own -> builder.protocolNegotiator(new Handshakes(own)));
+            builder.protocolNegotiator(identity.isPresent() ? new Handshakes(identity.get()) : new FirstBytes());
             return builder.intercept(guard)
                     .intercept(bound)
                     .intercept(syncs.beforeAnswers())
@@ -100,7 +103,7 @@ final class PortGuard implements ServerInterceptor {
         } else if (secured && peer.isEmpty()) {
             refusal = Optional.of("the connection has no verified certificate");
         } else {
-            refusal = peer.flatMap(caller -> caller.lapse().or(() -> Roles.ofCall(caller.name(), service)));
+            refusal = peer.flatMap(caller -> caller.lapse().or(() -> ofRole(call, caller, role -> Optional.empty())));
         }
         if (refusal.isPresent()) {
             refuse(call, peer, refusal.get());
@@ -139,7 +142,7 @@ final class PortGuard implements ServerInterceptor {
             String service = call.getMethodDescriptor().getServiceName();
             return caller.lapse()
                     .or(() -> ofAnybody(message))
-                    .or(() -> Roles.ofMessage(caller.name(), service, message));
+                    .or(() -> ofRole(call, caller, role -> Roles.ofMessage(role, service, message)));
         }
 
         @Override
@@ -148,6 +151,16 @@ final class PortGuard implements ServerInterceptor {
                 super.onHalfClose();
             }
         }
+    }
+
+    /** Checks the call, and then {@code more}, with the role that the caller has now: the ACLs can change during a call. */
+    private static Optional<String> ofRole(
+            ServerCall<?, ?> call, Peer caller, Function<NodeName, Optional<String>> more) {
+        InetSocketAddress from = (InetSocketAddress) call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        return caller.actingFrom(from.getAddress().getHostAddress())
+                .map(role -> Roles.ofCall(role, call.getMethodDescriptor().getServiceName())
+                        .or(() -> more.apply(role)))
+                .orElseGet(() -> Optional.of(Peer.withoutRights(caller.name())));
     }
 
     private static Optional<String> ofAnybody(Object message) {

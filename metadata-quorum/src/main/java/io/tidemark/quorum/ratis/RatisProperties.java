@@ -32,6 +32,7 @@ public final class RatisProperties {
     private static final SizeInBytes MAX_APPEND = SizeInBytes.valueOf(2L * Proposals.MAX_ENTRY_BYTES);
     private static final SizeInBytes MAX_MESSAGE = SizeInBytes.valueOf("64MB");
     private static final long FIRST_ELECTION_MS = 500;
+    private static final long ALONE_MS = 20;
     private static final long TURN_MS = 1_000;
 
     /** Referenced here because a logger without a reference is collected and loses its level. */
@@ -81,7 +82,7 @@ public final class RatisProperties {
         return parameters;
     }
 
-    /** Configures mutual TLS (U4.2). The transport always checks the host name of a server. */
+    /** Configures mutual TLS (U4.2). The transport always asks for a check of the server's host name. */
     static GrpcTlsConfig tls(NodeIdentity identity) {
         Certificates certificates = identity.certificates();
         return GrpcTlsConfig.newBuilder()
@@ -139,8 +140,9 @@ public final class RatisProperties {
      * there is a leader, the other controllers refuse to vote.
      */
     private static void firstElection(RaftProperties properties, QuorumSettings settings, int turn) {
-        long min = Math.min(settings.electionTimeoutMinMs(), FIRST_ELECTION_MS);
-        long max = Math.min(settings.electionTimeoutMaxMs(), 2 * FIRST_ELECTION_MS);
+        long wait = settings.others().isEmpty() ? ALONE_MS : FIRST_ELECTION_MS;
+        long min = Math.min(settings.electionTimeoutMinMs(), wait);
+        long max = Math.min(settings.electionTimeoutMaxMs(), 2 * wait);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(min + turn * TURN_MS));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(max + turn * TURN_MS));
     }

@@ -27,6 +27,7 @@ import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
  * controller-N    as N            yes                   as N          yes
  * broker-N        no              no                    as N          yes
  * operator-NAME   no              yes                   no            yes
+ * by its rights   yes             yes                   yes           yes
  * </pre>
  */
 final class Roles {
@@ -35,7 +36,9 @@ final class Roles {
     static Optional<String> ofCall(NodeName caller, String service) {
         return switch (service) {
             case RaftServerProtocolServiceGrpc.SERVICE_NAME ->
-                unless(caller.role() == Role.CONTROLLER, "only a certificate controller-N may send Raft messages");
+                unless(
+                        caller.role() == Role.CONTROLLER || caller.role() == Role.ANY_NODE,
+                        "only a certificate controller-N may send Raft messages");
             case AdminProtocolServiceGrpc.SERVICE_NAME ->
                 unless(
                         caller.role() != Role.BROKER,
@@ -53,7 +56,8 @@ final class Roles {
             return ofRequest(caller, request);
         }
         return unless(
-                header(message).getRequestorId().toStringUtf8().equals(caller.name()),
+                caller.role() == Role.ANY_NODE
+                        || header(message).getRequestorId().toStringUtf8().equals(caller.name()),
                 "a controller may send Raft messages only under the id in its certificate");
     }
 
@@ -62,7 +66,9 @@ final class Roles {
         try {
             OptionalInt broker =
                     request.hasWrite() ? SpeakingBroker.ofCommand(content) : SpeakingBroker.ofQuery(content);
-            return broker.isEmpty() || (caller.role() != Role.OPERATOR && caller.id() == broker.getAsInt())
+            return broker.isEmpty()
+                            || caller.role() == Role.ANY_NODE
+                            || (caller.role() != Role.OPERATOR && caller.id() == broker.getAsInt())
                     ? Optional.empty()
                     : Optional.of("only the certificate of node " + broker.getAsInt() + " may speak as that broker");
         } catch (UnreadableException e) {

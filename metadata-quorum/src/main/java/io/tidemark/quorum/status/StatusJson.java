@@ -1,8 +1,10 @@
 package io.tidemark.quorum.status;
 
+import io.tidemark.config.HostPort;
 import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.Departure;
+import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.quorum.status.ClusterStatus.Controller;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
@@ -133,12 +135,14 @@ final class StatusJson {
             row.put("leftReason", departure.reason());
         }
         row.put("fastPathOff", status.fastPathOff().get(broker.id()));
+        Endpoint health = broker.endpoint(Endpoint.HEALTH);
+        row.put("healthAddress", health == null ? null : new HostPort(health.host(), health.port()).toString());
         row.put("leaders", status.ledBy(broker.id()));
         row.put("replicas", status.image().partitionsOf(broker.id()).size());
         facts(status.facts().get(broker.id()), row);
         row.put(
                 "endpoints",
-                broker.endpoints().stream()
+                Endpoint.listeners(broker.endpoints()).stream()
                         .map(endpoint -> endpoint.listener() + "://" + endpoint.host() + ":" + endpoint.port())
                         .toList());
         return row;

@@ -91,6 +91,13 @@ public final class StatusMain implements Callable<Integer> {
     private List<Integer> toStop;
 
     @Option(
+            names = "--brokers",
+            paramLabel = "ID",
+            split = ",",
+            description = "with --safe-to-stop: nodes that are brokers even if they are controllers")
+    private List<Integer> knownBrokers = new ArrayList<>();
+
+    @Option(
             names = "--roll-order",
             paramLabel = "ID",
             split = ",",
@@ -115,7 +122,7 @@ public final class StatusMain implements Callable<Integer> {
     }
 
     /** Returns the exit status. */
-    static int run(PrintStream out, String... arguments) {
+    public static int run(PrintStream out, String... arguments) {
         return new CommandLine(new StatusMain(out)).execute(arguments);
     }
 
@@ -189,8 +196,9 @@ public final class StatusMain implements Callable<Integer> {
     private int safeToStop() throws InterruptedException {
         List<Integer> voters =
                 voters().stream().map(QuorumVoter::id).filter(toStop::contains).toList();
-        List<Integer> brokers =
-                toStop.stream().filter(id -> !voters.contains(id)).toList();
+        List<Integer> brokers = toStop.stream()
+                .filter(id -> !voters.contains(id) || knownBrokers.contains(id))
+                .toList();
         SafeToStop answer = new SafeToStop(List.of(), List.of(), List.of(), 0);
         if (!voters.isEmpty()) {
             answer = answer.and(controllersToStop(voters));

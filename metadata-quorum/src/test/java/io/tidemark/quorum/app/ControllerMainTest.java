@@ -250,9 +250,9 @@ class ControllerMainTest {
 
     /** U4.10. */
     @Test
-    void secretThatOthersCanReadStopsTheStart() throws Exception {
+    void secretThatOthersCanReadStopsAStrictNode() throws Exception {
         Path properties = properties(FreePorts.next());
-        Files.writeString(properties, "\nssl.key.password=hunter2", StandardOpenOption.APPEND);
+        Files.writeString(properties, "\nsecurity.strict=true\nssl.key.password=hunter2", StandardOpenOption.APPEND);
         Files.setPosixFilePermissions(properties, PosixFilePermissions.fromString("rw-r--r--"));
         Process process = start(properties);
         assertThat(process.waitFor(PATIENCE_S, TimeUnit.SECONDS)).isTrue();

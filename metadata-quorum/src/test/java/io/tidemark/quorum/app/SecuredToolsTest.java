@@ -66,15 +66,26 @@ class SecuredToolsTest {
 
     private static ControllerNode start(Map<String, String> tls) throws IOException {
         Map<String, String> file = new HashMap<>(Map.of(
-                "process.roles", "controller",
-                "node.id", "101",
-                "controller.quorum.voters", voter.toString(),
-                "controller.listener.names", "CONTROLLER",
-                "listener.security.protocol.map", "CONTROLLER:SSL",
-                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                "metadata.log.dir", directory.path().toString(),
-                "health.port", "0",
-                "health.ssl", "true"));
+                "process.roles",
+                "controller",
+                "node.id",
+                "101",
+                "controller.quorum.voters",
+                voter.toString(),
+                "controller.listener.names",
+                "CONTROLLER",
+                "listener.security.protocol.map",
+                "CONTROLLER:SSL",
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "metadata.log.dir",
+                directory.path().toString(),
+                "security.strict",
+                "true",
+                "health.port",
+                "0",
+                "health.ssl",
+                "true"));
         tls.forEach((key, value) -> file.put("listener.name.controller." + key, value));
         return ControllerNode.start(
                 ControllerConfig.from(new ConfigReader("test", file)), directory, (what, cause) -> {});

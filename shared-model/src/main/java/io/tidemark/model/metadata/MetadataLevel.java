@@ -19,7 +19,7 @@ import java.util.TreeMap;
  *         hand-overs of slow leaders; merges of compacted segments
  * 3       ACLs, SCRAM credentials and client quotas; transactions
  * 4       the comparison of logs after the loss of a whole ISR; settled offsets, and compacted logs without
- *         tombstones, markers and transactional flags
+ *         tombstones, markers and transactional flags; the health ports of brokers
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -67,6 +67,9 @@ public final class MetadataLevel {
 
     /** Compaction that removes tombstones and markers (G1.30): an older replica would bring deleted keys back. */
     public static final int SETTLED_OFFSETS = 4;
+
+    /** Registrations with the endpoint {@link Endpoint#HEALTH}, which older tools would show as a listener. */
+    public static final int HEALTH_ENDPOINT = 4;
 
     private MetadataLevel() {}
 

@@ -108,23 +108,22 @@ public sealed interface QuorumCommand {
          * trust all logs of a broker or none, so one doubted log makes all of them doubtful.
          */
         public RegisterBroker at(int level) {
-            if (level >= MetadataLevel.EVIDENCE_PER_LOG) {
-                return this;
-            }
-            boolean nothingDoubted = directory.doubted().isEmpty();
+            boolean perLog = level >= MetadataLevel.EVIDENCE_PER_LOG;
+            boolean trusted = perLog || directory.doubted().isEmpty();
             return new RegisterBroker(
                     clusterId,
                     brokerId,
                     incarnationId,
                     directoryIds,
-                    endpoints,
+                    level >= MetadataLevel.HEALTH_ENDPOINT ? endpoints : Endpoint.listeners(endpoints),
                     rack,
-                    nothingDoubted ? previousBrokerEpoch : -1,
+                    trusted ? previousBrokerEpoch : -1,
                     bootEvidence,
-                    nothingCut && nothingDoubted,
+                    nothingCut && trusted,
                     minLevel,
                     maxLevel,
-                    reports);
+                    reports,
+                    perLog ? directory : DirectoryState.UNKNOWN);
         }
     }
 

@@ -30,12 +30,13 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
 import org.apache.kafka.common.requests.AlterConfigsResponse;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 
 /**
  * Handles IncrementalAlterConfigs, and the older AlterConfigs, which replaces all keys of a resource. Any broker
- * accepts changes of topics, groups, brokers and the cluster-wide default.
+ * accepts changes of topics, groups, brokers and the cluster-wide default, and those of its own loggers.
  */
 final class AlterConfigsHandlers {
     /** Neither request contains a timeout. */
@@ -50,8 +51,10 @@ final class AlterConfigsHandlers {
     private final QuorumRequest quorum;
     private final Supplier<ClusterImage> image;
     private final GroupConfigs groups;
+    private final int brokerId;
 
-    AlterConfigsHandlers(QuorumRequest quorum, Supplier<ClusterImage> image, GroupConfigs groups) {
+    AlterConfigsHandlers(QuorumRequest quorum, Supplier<ClusterImage> image, GroupConfigs groups, int brokerId) {
+        this.brokerId = brokerId;
         this.quorum = quorum;
         this.image = image;
         this.groups = groups;
@@ -140,7 +143,7 @@ final class AlterConfigsHandlers {
             } else if (named.get(Map.entry(wish.type(), wish.name())) > 1) {
                 refuse(change, wish, Errors.INVALID_REQUEST, "Each resource must appear at most once.");
             } else {
-                ask(change, wish);
+                ask(change, wish, validateOnly);
             }
         }
         long edits = wishes.stream().mapToLong(wish -> wish.edits().size()).sum();
@@ -153,7 +156,7 @@ final class AlterConfigsHandlers {
         change.submit(quorum, TIMEOUT_MS, rows -> new QuorumCommand.AlterConfigs(rows, validateOnly, client), respond);
     }
 
-    private void ask(TopicChange<ConfigChange> change, Wish wish) {
+    private void ask(TopicChange<ConfigChange> change, Wish wish, boolean validateOnly) {
         Set<String> keys = new HashSet<>();
         wish.edits().forEach(edit -> keys.add(edit.key()));
         if (wish.problem() != null) {
@@ -178,6 +181,13 @@ final class AlterConfigsHandlers {
             } else {
                 submit(change, wish, group);
             }
+        } else if (Type.forId(wish.type()) == Type.BROKER_LOGGER && !wish.replace()) {
+            ApiError outcome = wish.name().equals(Integer.toString(brokerId))
+                    ? LoggerChange.apply(wish.edits(), validateOnly)
+                    : new ApiError(
+                            Errors.INVALID_REQUEST,
+                            "broker " + brokerId + " cannot change the loggers of " + wish.name());
+            change.refuse(wish.name(), TopicId.ZERO, outcome.error(), outcome.message());
         } else if (Type.forId(wish.type()) == Type.BROKER) {
             ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, wish.name());
             String problem = fileKeyProblem(wish).orElseGet(() -> defaultsProblem(wish, broker));

@@ -81,6 +81,7 @@ final class DescribeConfigsHandler implements ApiHandler {
         return switch (Type.forId(resource.resourceType())) {
             case TOPIC -> topic(resource, request, now);
             case BROKER -> broker(resource, request, now);
+            case BROKER_LOGGER -> loggers(resource);
             case GROUP -> group(resource, request, now);
             default -> failed(Errors.INVALID_REQUEST, "resources of this type have no configuration");
         };
@@ -163,6 +164,25 @@ final class DescribeConfigsHandler implements ApiHandler {
             }
         }
         return new DescribeConfigsResult().setConfigs(entries);
+    }
+
+    private DescribeConfigsResult loggers(DescribeConfigsResource resource) {
+        if (!resource.resourceName().equals(Integer.toString(brokerId))) {
+            return failed(
+                    Errors.INVALID_REQUEST,
+                    "broker " + brokerId + " cannot describe the loggers of " + resource.resourceName());
+        }
+        DescribeConfigsResult result = new DescribeConfigsResult();
+        LogLevels.all().forEach((name, level) -> {
+            if (asked(resource, name)) {
+                result.configs()
+                        .add(new DescribeConfigsResourceResult()
+                                .setName(name)
+                                .setValue(level)
+                                .setConfigSource(ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG.id()));
+            }
+        });
+        return result;
     }
 
     private static boolean asked(DescribeConfigsResource resource, String key) {

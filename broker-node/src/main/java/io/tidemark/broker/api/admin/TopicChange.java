@@ -52,7 +52,7 @@ final class TopicChange<T> {
     /** For each element of {@link #submitted} the index of its outcome in {@link #outcomes}. */
     private final List<Integer> places = new ArrayList<>();
 
-    /** Adds a row that is refused. */
+    /** Adds a row that the controllers do not get: it is refused, or with NONE already done. */
     void refuse(String name, TopicId topicId, Errors error, String message) {
         outcomes.add(Outcome.refused(name, topicId, error, message));
     }

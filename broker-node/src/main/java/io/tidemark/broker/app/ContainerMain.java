@@ -1,0 +1,105 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.config.ConfigException;
+import io.tidemark.config.ControllerConfig;
+import io.tidemark.config.NodeConfig;
+import io.tidemark.config.Variables;
+import io.tidemark.node.DirectoryException;
+import io.tidemark.node.DirectoryIdentity;
+import io.tidemark.node.FormatMain;
+import io.tidemark.node.ProcessStart;
+import io.tidemark.quorum.ratis.BlankStart;
+import io.tidemark.tls.SecretFile;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.Security;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Prepares and runs the node of {@code tidemark start --from-env}: {@code ContainerMain STANDALONE.properties FILE}. It writes
+ * FILE from the environment, and formats the directories that are blank.
+ */
+public final class ContainerMain {
+    /** All nodes of a cluster must choose the same id without asking each other. */
+    private static final String DEFAULT_CLUSTER = "tidemark";
+
+    private static final long RESOLVE_AGAIN_MS = 500;
+
+    private ContainerMain() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+        ProcessStart.begin();
+        // Containers get their names late, and return at other addresses.
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        Security.setProperty("networkaddress.cache.ttl", "5");
+        Path file = Path.of(arguments[1]);
+        try {
+            ContainerSettings settings = ContainerSettings.read(System.getenv(), Path.of("/"), Path.of(arguments[0]));
+            Variables.use(settings.variables());
+            SecretFile.write(file, settings.values());
+            NodeConfig node = NodeConfig.load(file);
+            awaitOwnNames(node);
+            format(file, node);
+        } catch (ConfigException | DirectoryException | IOException e) {
+            System.err.println(e.getMessage());
+            System.exit(1);
+        }
+        // This returns when a broker is ready. Testcontainers waits for the line that Kafka logs then.
+        NodeMain.main(new String[] {file.toString()});
+        System.out.println("Transitioning from RECOVERY to RUNNING");
+    }
+
+    private static void awaitOwnNames(NodeConfig node) throws InterruptedException {
+        Map<String, String> keysByHost = new TreeMap<>();
+        node.controller().ifPresent(controller -> keysByHost.put(controller.bindHost(), "controller.quorum.voters"));
+        node.broker()
+                .ifPresent(broker ->
+                        broker.listeners().bound().forEach(listener -> keysByHost.put(listener.host(), "listeners")));
+        for (Map.Entry<String, String> own : keysByHost.entrySet()) {
+            for (int attempt = 0; new InetSocketAddress(own.getKey(), 0).isUnresolved(); attempt++) {
+                if (attempt == 0) {
+                    System.out.println(Variables.explain(
+                            "waiting until this node's name " + own.getKey() + " in " + own.getValue() + " resolves"));
+                }
+                TimeUnit.MILLISECONDS.sleep(RESOLVE_AGAIN_MS);
+            }
+        }
+    }
+
+    private static void format(Path file, NodeConfig node) throws IOException, InterruptedException {
+        String cluster = clusterId(node);
+        List<String> words =
+                new ArrayList<>(List.of("format", "--ignore-formatted", "-c", file.toString(), "-t", cluster));
+        ControllerConfig controller = node.controller().orElse(null);
+        if (controller != null) {
+            // The option has no effect on a directory that is formatted.
+            if (DirectoryIdentity.read(controller.directory()).isPresent()
+                    || BlankStart.mustJoin(controller, cluster, System.out::println)) {
+                words.add("--no-initial-controllers");
+            } else if (!controller.quorumNamed()) {
+                words.add("--standalone");
+            }
+        }
+        if (FormatMain.run(words, System.out, System.err) != 0) {
+            throw new IOException(
+                    "check CLUSTER_ID, KAFKA_NODE_ID and KAFKA_LOG_DIRS, and that the container's user can write to the volume");
+        }
+    }
+
+    private static String clusterId(NodeConfig node) {
+        Stream<String> stored = node.directories().stream()
+                .flatMap(directory -> DirectoryIdentity.read(directory).stream())
+                .map(DirectoryIdentity::clusterId);
+        return Stream.concat(Stream.of("CLUSTER_ID", "KAFKA_CLUSTER_ID").map(System::getenv), stored)
+                .filter(id -> id != null && !id.isBlank())
+                .findFirst()
+                .orElse(DEFAULT_CLUSTER)
+                .strip();
+    }
+}

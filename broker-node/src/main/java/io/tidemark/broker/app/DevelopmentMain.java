@@ -1,0 +1,69 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.config.SavedText;
+import io.tidemark.node.DirectoryException;
+import io.tidemark.node.DirectoryIdentity;
+import io.tidemark.node.FormatMain;
+import io.tidemark.node.ProcessStart;
+import io.tidemark.node.Uuids;
+import io.tidemark.tls.SecretFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Prepares and runs the node of {@code tidemark standalone}: {@code DevelopmentMain TEMPLATE PORT DATA/node.properties}. It
+ * writes that file from the template, and formats the directory at the first start.
+ */
+public final class DevelopmentMain {
+    private static final List<String> REPLACED =
+            List.of("log.dir", "metadata.log.dir", "advertised.listeners", "controller.quorum.bootstrap.servers");
+
+    private DevelopmentMain() {}
+
+    public static void main(String[] arguments) {
+        ProcessStart.begin();
+        Path file = Path.of(arguments[2]);
+        try {
+            SecretFile.write(
+                    file, settings(Path.of(arguments[0]), Integer.parseInt(arguments[1]), file.resolveSibling("node")));
+            formatOnce(file);
+        } catch (IOException | IllegalArgumentException | DirectoryException e) {
+            System.err.println("the node of " + arguments[0] + " cannot start: " + e.getMessage());
+            System.exit(1);
+        }
+        LogVariables.apply(System.getenv());
+        StandaloneMain.main(new String[] {file.toString()});
+    }
+
+    private static Map<String, String> settings(Path template, int port, Path directory) throws IOException {
+        Map<String, String> values = SavedText.properties(template);
+        REPLACED.forEach(values::remove);
+        values.putIfAbsent("process.roles", "broker,controller");
+        values.putIfAbsent("node.id", values.getOrDefault("broker.id", "1"));
+        values.put("log.dirs", directory.toString());
+        values.put("listeners", "PLAINTEXT://127.0.0.1:" + port);
+        values.put("controller.quorum.voters", values.get("node.id") + "@127.0.0.1:" + (port + 1));
+        return values;
+    }
+
+    private static void formatOnce(Path file) throws IOException {
+        Path directory = file.resolveSibling("node");
+        Path formatted = file.resolveSibling("formatted");
+        if (DirectoryIdentity.read(directory).isEmpty()) {
+            // A directory that was there and is gone is lost data, not a new node.
+            if (Files.exists(formatted)) {
+                throw new DirectoryException(
+                        directory + " has lost its meta.properties; to start with no data, remove " + file.getParent());
+            }
+            int status = FormatMain.run(
+                    List.of("format", "-c", file.toString(), "-t", Uuids.random()), System.out, System.err);
+            if (status != 0) {
+                System.exit(status);
+            }
+        }
+        Files.write(formatted, new byte[0]);
+    }
+}

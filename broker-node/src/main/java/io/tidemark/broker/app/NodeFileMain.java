@@ -1,0 +1,161 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.health.WhyMain;
+import io.tidemark.config.HealthConfig;
+import io.tidemark.config.NodeConfig;
+import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.node.FileWarnings;
+import io.tidemark.node.ProcessStart;
+import io.tidemark.quorum.status.StatusMain;
+import io.tidemark.tls.Operator;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Runs the reports of {@code tidemark cluster} for a cluster without an inventory. */
+@Command(
+        name = "tidemark cluster",
+        description = "Reports on the cluster of a node, with the addresses and the certificate in that node's file.")
+public final class NodeFileMain {
+    @Option(
+            names = "--node-file",
+            paramLabel = "FILE",
+            required = true,
+            scope = CommandLine.ScopeType.INHERIT,
+            description = "the file of a node on this machine")
+    private Path file;
+
+    @Option(names = "--json", scope = CommandLine.ScopeType.INHERIT, description = "prints JSON")
+    private boolean json;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = CommandLine.ScopeType.INHERIT,
+            description = "prints this help")
+    private boolean help;
+
+    @Spec
+    private CommandSpec spec;
+
+    private NodeConfig node;
+
+    private NodeFileMain() {}
+
+    public static void main(String[] arguments) {
+        ProcessStart.begin();
+        System.exit(new CommandLine(new NodeFileMain())
+                .setExecutionExceptionHandler((failure, command, parsed) -> {
+                    System.err.println("tidemark: " + failure.getMessage());
+                    return 1;
+                })
+                .execute(arguments));
+    }
+
+    @Command(name = "status", description = "Shows the controllers, the brokers, and partitions that lack replicas.")
+    int status() throws IOException, InterruptedException {
+        return report(find());
+    }
+
+    @Command(name = "health", description = "Shows problems and warnings; the exit status is 0 only without problems.")
+    int health() throws IOException, InterruptedException {
+        NodeFileCluster cluster = find();
+        if (healthIsClosed()) {
+            FileWarnings.of(file, node.security())
+                    .forEach(warning -> (json ? System.err : System.out)
+                            .println("warning: node " + node.nodeId() + ": " + warning));
+        }
+        return report(cluster, "--health");
+    }
+
+    @Command(name = "safe-to-stop", description = "Shows whether clients and the quorum can do without these nodes.")
+    int safeToStop(@Parameters(paramLabel = "N", arity = "1..*") List<Integer> ids)
+            throws IOException, InterruptedException {
+        NodeFileCluster cluster = find();
+        Set<Integer> known = new TreeSet<>(cluster.brokerIds());
+        cluster.controllers().forEach(controller -> known.add(controller.id()));
+        if (!known.containsAll(ids)) {
+            throw new IOException("not all of the nodes " + ids + " are known; the controllers name " + known);
+        }
+        // Without an answer about the brokers, each node may be one.
+        return report(
+                cluster,
+                "--safe-to-stop",
+                list(ids),
+                "--brokers",
+                list(cluster.brokerIds().isEmpty() ? ids : cluster.brokerIds()));
+    }
+
+    @Command(name = "why", description = "Asks the brokers about a partition.")
+    int why(@Parameters(paramLabel = "TOPIC PARTITION", hideParamSyntax = true, arity = "1..2") List<String> name)
+            throws IOException, InterruptedException {
+        Matcher partition = Pattern.compile("(.+)-(\\d{1,9})").matcher(String.join("-", name));
+        if (!partition.matches()) {
+            throw new ParameterException(spec.commandLine(), "why needs a topic and the number of a partition");
+        }
+        Collection<QuorumVoter> brokers = find().healthOfBrokers().values();
+        if (brokers.isEmpty()) {
+            throw new IOException("no health port of a broker is known; run the command with the file of a broker");
+        }
+        return WhyMain.run(
+                System.out, "--brokers", list(brokers), "--json=" + json, "--", partition.group(1), partition.group(2));
+    }
+
+    private NodeFileCluster find() throws IOException, InterruptedException {
+        node = NodeConfig.load(file);
+        Operator.actAs(file, node);
+        NodeFileCluster cluster = new NodeFileCluster(node);
+        System.err.println("cluster " + cluster.clusterId() + " (node file " + file + ")");
+        List<Integer> unasked = new ArrayList<>(cluster.brokerIds());
+        unasked.removeAll(cluster.healthOfBrokers().keySet());
+        if (healthIsClosed()) {
+            System.err.println("the nodes are not asked about themselves: beside an authorizer their health ports need "
+                    + HealthConfig.TOKEN_FILE + " or " + HealthConfig.SSL + "=true");
+        } else if (!unasked.isEmpty()) {
+            System.err.println("not asked: the brokers " + unasked
+                    + ", which have no health port, or started below metadata level " + MetadataLevel.HEALTH_ENDPOINT);
+        }
+        return cluster;
+    }
+
+    private boolean healthIsClosed() {
+        HealthConfig health = node.health();
+        return health.guarded()
+                && health.tokenFile().isEmpty()
+                && health.tlsListener().isEmpty();
+    }
+
+    private int report(NodeFileCluster cluster, String... more) {
+        List<String> words = new ArrayList<>(List.of(more));
+        words.addAll(List.of(
+                "--controllers",
+                list(cluster.controllers()),
+                "--cluster-id=" + cluster.clusterId(),
+                "--rpc",
+                node.rpc().name(),
+                "--json=" + json));
+        if (!healthIsClosed() && !cluster.healthOfAll().isEmpty()) {
+            words.addAll(List.of("--nodes", list(cluster.healthOfAll().values())));
+        }
+        return StatusMain.run(System.out, words.toArray(String[]::new));
+    }
+
+    private static String list(Collection<?> items) {
+        return items.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+}

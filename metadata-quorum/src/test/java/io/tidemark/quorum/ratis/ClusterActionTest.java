@@ -1,0 +1,50 @@
+package io.tidemark.quorum.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.metadata.Acl;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** U4.12: the ACLs that make a principal a node. */
+@Tag("core")
+class ClusterActionTest {
+    @ParameterizedTest
+    @CsvSource({
+        "TOPIC ALLOW User:k ALL *, 10.0.0.1, ",
+        "CLUSTER ALLOW User:k CLUSTER_ACTION *, 10.0.0.1, true",
+        "CLUSTER ALLOW User:* ALL *, 10.0.0.1, true",
+        "CLUSTER ALLOW User:k ALTER *, 10.0.0.1, false",
+        "CLUSTER ALLOW User:other ALL *, 10.0.0.1, false",
+        "CLUSTER ALLOW User:k ALL 10.0.0.2, 10.0.0.1, false",
+        "CLUSTER ALLOW User:k ALL 10.0.0.2, , true",
+        "CLUSTER ALLOW User:k ALL *;CLUSTER DENY User:* CLUSTER_ACTION 10.0.0.1, 10.0.0.1, false",
+        "CLUSTER ALLOW User:k ALL *;CLUSTER DENY User:k ALL 10.0.0.1, , true",
+        "CLUSTER ALLOW User:k ALL *;CLUSTER DENY User:k ALL *, , false"
+    })
+    void denyWinsAndHostsCount(String entries, String host, Boolean allowed) {
+        Map<UUID, Acl> acls = new HashMap<>();
+        for (String entry : entries.split(";", -1)) {
+            String[] words = entry.split(" ", -1);
+            acls.put(
+                    UUID.randomUUID(),
+                    new Acl(
+                            ResourceType.valueOf(words[0]).code(),
+                            "kafka-cluster",
+                            Acl.LITERAL,
+                            words[2],
+                            words[4],
+                            AclOperation.valueOf(words[3]).code(),
+                            AclPermissionType.valueOf(words[1]).code()));
+        }
+        assertThat(new ClusterAction(() -> acls).allow("User:k", host)).isEqualTo(Optional.ofNullable(allowed));
+    }
+}

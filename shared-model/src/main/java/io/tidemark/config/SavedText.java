@@ -1,0 +1,74 @@
+package io.tidemark.config;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Reads text files as editors save them: in UTF-8 with or without a byte order mark, or in Latin-1. */
+public final class SavedText {
+    private SavedText() {}
+
+    /** Decodes each line by itself, because several editors may have written one file. Lines end with LF. */
+    public static String read(Path file) throws IOException {
+        String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+        if (bytes.indexOf('\0') >= 0) {
+            throw new IOException("it is in UTF-16, or is no text; save it as UTF-8");
+        }
+        return bytes.lines().map(SavedText::decoded).collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    /** Reads a properties file, and strips its values. */
+    public static Map<String, String> properties(Path file) throws IOException {
+        return properties(file, new Properties());
+    }
+
+    static Map<String, String> properties(Path file, Properties parser) throws IOException {
+        parser.load(new StringReader(read(file)));
+        Map<String, String> values = new TreeMap<>();
+        parser.forEach((key, value) -> values.put((String) key, ((String) value).strip()));
+        return values;
+    }
+
+    /** Returns the line of a properties file that gives the key this value. */
+    public static String line(String key, String value) {
+        return escaped(key).replaceAll("[ :=#!]", "\\\\$0") + "=" + escaped(value);
+    }
+
+    private static String escaped(String text) {
+        return text.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
+    }
+
+    private static String decoded(String latin1) {
+        try {
+            String line = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(StandardCharsets.ISO_8859_1.encode(latin1))
+                    .toString();
+            return line.startsWith("\uFEFF") ? line.substring(1) : line;
+        } catch (CharacterCodingException noUtf8) {
+            return latin1;
+        }
+    }
+
+    /**
+     * Replaces {@code ~/} at the start of each path among these values by the home directory. A path that exists below a
+     * folder named {@code ~} stays, because earlier releases have stored data there.
+     */
+    public static Map<String, String> withHome(Map<String, String> values) {
+        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+        Map<String, String> expanded = new TreeMap<>(values);
+        expanded.replaceAll((key, value) ->
+                value.startsWith("~/") && key.matches(".*\\.(dirs?|location|file)") && !new File(value).exists()
+                        ? home + value.substring(1)
+                        : value);
+        return expanded;
+    }
+}

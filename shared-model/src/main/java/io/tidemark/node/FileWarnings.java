@@ -1,0 +1,44 @@
+package io.tidemark.node;
+
+import io.tidemark.config.SecurityConfig;
+import io.tidemark.config.Variables;
+import io.tidemark.tls.SecretProperties;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports the weak spots of the file from which this process runs its node (U4.4, U4.10). */
+public final class FileWarnings {
+    private static final Logger LOG = LoggerFactory.getLogger(FileWarnings.class);
+
+    private static volatile Supplier<List<String>> ofProcess = List::of;
+
+    private FileWarnings() {}
+
+    /** Logs the warnings and keeps them for the health port. Throws ConfigException instead if the node is strict. */
+    public static void check(Path file, SecurityConfig security) {
+        if (SecurityConfig.isStrict(security.values())) {
+            SecretProperties.check(file);
+            return;
+        }
+        ofProcess = () -> of(file, security);
+        for (String warning : current()) {
+            LOG.warn(warning);
+            System.err.println("warning: " + warning);
+        }
+    }
+
+    /** Looks at the files again, so that a warning ends with its cause. */
+    static List<String> current() {
+        return ofProcess.get();
+    }
+
+    public static List<String> of(Path file, SecurityConfig security) {
+        return Stream.concat(security.gaps().stream(), SecretProperties.exposed(file, security).stream())
+                .map(Variables::explain)
+                .toList();
+    }
+}
