@@ -1,0 +1,24 @@
+package io.tidemark.junit;
+
+/** The requests of clients that a fault can hit, under their names in Kafka's protocol. */
+public enum Api {
+    PRODUCE,
+    FETCH,
+    LIST_OFFSETS,
+    METADATA,
+    OFFSET_COMMIT,
+    OFFSET_FETCH,
+    FIND_COORDINATOR,
+    JOIN_GROUP,
+    HEARTBEAT,
+    LEAVE_GROUP,
+    SYNC_GROUP,
+    CONSUMER_GROUP_HEARTBEAT,
+    INIT_PRODUCER_ID,
+    ADD_PARTITIONS_TO_TXN,
+    ADD_OFFSETS_TO_TXN,
+    TXN_OFFSET_COMMIT,
+    END_TXN,
+    CREATE_TOPICS,
+    DELETE_TOPICS
+}
