@@ -1,0 +1,106 @@
+package io.tidemark.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tidemark.node.ProcessStart;
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** Runs a command of {@code tidemark}. The launcher of that name answers {@code --help} and calls the scripts itself. */
+@Command(name = "tidemark")
+public final class CliMain {
+    private static final Map<String, Class<?>> COMMANDS = Map.of(
+            "topic",
+            TopicCommands.class,
+            "produce",
+            Produce.class,
+            "consume",
+            Consume.class,
+            "group",
+            GroupCommands.class,
+            "certificates",
+            ControllerCertificates.class);
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = CommandLine.ScopeType.INHERIT,
+            description = "prints this help")
+    private boolean help;
+
+    private final Terminal terminal;
+
+    private CliMain(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    /** The launcher knows which streams are terminals, and lists their numbers in a system property. */
+    public static void main(String[] arguments) {
+        ProcessStart.begin();
+        String terminals = System.getProperty("tidemark.terminals", "");
+        Terminal terminal = new Terminal(
+                System.in,
+                new PrintStream(
+                        new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16), false, UTF_8),
+                new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8),
+                System.getenv(),
+                terminals.contains("0") && terminals.contains("2"),
+                terminals.contains("2"));
+        System.exit(run(terminal, arguments));
+    }
+
+    /** Returns 0, 1 after a failure, and 2 after wrong usage. */
+    static int run(Terminal terminal, String... arguments) {
+        int status = parser(terminal, arguments.length == 0 ? "" : arguments[0]).execute(arguments);
+        terminal.out().flush();
+        return status;
+    }
+
+    /** Has only the command {@code first} if that is one, because reading the options of all takes time. */
+    static CommandLine parser(Terminal terminal, String first) {
+        CommandLine parser = new CommandLine(new CliMain(terminal));
+        new TreeMap<>(COMMANDS).forEach((name, type) -> {
+            if (name.equals(first) || !COMMANDS.containsKey(first)) {
+                parser.addSubcommand(name, type);
+            }
+        });
+        return parser.setOut(new PrintWriter(terminal.out(), true, UTF_8))
+                .setErr(new PrintWriter(terminal.err(), true, UTF_8))
+                // A key, a header or a name may begin with '@' or contain "${".
+                .setExpandAtFiles(false)
+                .setInterpolateVariables(false)
+                .setUsageHelpWidth(110)
+                .setUsageHelpLongOptionsMaxWidth(32)
+                .registerConverter(Position.class, Position::parse)
+                .setParameterExceptionHandler((wrong, words) -> {
+                    terminal.note("tidemark: " + wrong.getMessage());
+                    CommandLine command = wrong.getCommandLine();
+                    CommandLine.UnmatchedArgumentException.printSuggestions(wrong, command.getErr());
+                    terminal.note(
+                            command.getSubcommands().isEmpty()
+                                    ? "'" + command.getCommandSpec().qualifiedName() + " --help' explains the options"
+                                    : "the commands are: "
+                                            + String.join(
+                                                    ", ",
+                                                    command.getSubcommands().keySet()));
+                    return 2;
+                })
+                .setExecutionExceptionHandler((failure, command, parsed) -> {
+                    terminal.note("tidemark: " + Failure.describe(failure));
+                    return failure instanceof Failure own ? own.status : 1;
+                });
+    }
+
+    static Terminal terminalOf(CommandSpec command) {
+        return ((CliMain) command.root().userObject()).terminal;
+    }
+}

@@ -1,0 +1,212 @@
+package io.tidemark.cli;
+
+import io.tidemark.config.HostPort;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/** A cluster that has answered, with the questions that several commands ask it. Methods throw Failure or KafkaException. */
+final class Cluster implements AutoCloseable {
+    static final String SERVERS = "bootstrap.servers";
+    static final Comparator<TopicPartition> ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+
+    private static final long SUSPICIOUS_MS = 1_000;
+
+    final Admin admin;
+    final Duration timeout;
+    private final Map<String, String> settings;
+    private final Terminal terminal;
+    private final KafkaFuture<Collection<Node>> brokers;
+
+    private Cluster(Map<String, String> settings, Duration timeout, Terminal terminal) {
+        this.settings = settings;
+        this.timeout = timeout;
+        this.terminal = terminal;
+        this.admin = Admin.create(settings(Map.of()));
+        this.brokers = admin.describeCluster().nodes();
+    }
+
+    static Cluster connect(Map<String, String> given, Duration timeout, Terminal terminal) {
+        List<HostPort> addresses = Reachability.parse(given.get(SERVERS));
+        Reachability.noneListens(addresses).ifPresent(reasons -> {
+            throw new Failure("no broker can be reached: " + reasons
+                    + "; start the cluster, or name another one with -b HOST:PORT");
+        });
+        Map<String, String> settings = new HashMap<>(given);
+        settings.put(SERVERS, addresses.stream().map(HostPort::toString).collect(Collectors.joining(",")));
+        Cluster cluster = new Cluster(settings, timeout, terminal);
+        try {
+            cluster.awaitAnswer(addresses.get(0));
+            return cluster;
+        } catch (RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private void awaitAnswer(HostPort first) {
+        String protocol =
+                settings.getOrDefault("security.protocol", "PLAINTEXT").toUpperCase(Locale.ROOT);
+        try {
+            brokers.get(SUSPICIOUS_MS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException | InterruptedException e) {
+            if (e.getCause() instanceof UnsupportedVersionException) {
+                throw new Failure(
+                        first + " is no broker's listener, but probably a controller's; name a broker with -b");
+            }
+            Optional<String> mismatch = Reachability.mismatch(first, protocol);
+            if (mismatch.isPresent() && (!brokers.isDone() || brokers.isCompletedExceptionally())) {
+                throw new Failure(mismatch.get());
+            }
+            await(brokers);
+        }
+    }
+
+    /** Returns the properties of a client. Those of the user replace the command's {@code defaults}. */
+    Map<String, Object> settings(Map<String, String> defaults) {
+        Map<String, Object> all = new HashMap<>(Map.of(
+                "client.id", "tidemark",
+                "metric.reporters", "",
+                "enable.metrics.push", "false",
+                "request.timeout.ms", String.valueOf(timeout.toMillis() / 2),
+                "default.api.timeout.ms", String.valueOf(timeout.toMillis())));
+        all.putAll(defaults);
+        all.putAll(settings);
+        return all;
+    }
+
+    /** @param group null for none, whatever the user's properties say */
+    KafkaConsumer<byte[], byte[]> consumer(String group, Map<String, String> defaults) {
+        Map<String, Object> all = settings(defaults);
+        all.putAll(Map.of("enable.auto.commit", "false", "allow.auto.create.topics", "false"));
+        all.putIfAbsent("auto.offset.reset", "earliest");
+        all.compute("group.id", (key, given) -> group);
+        return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    <T> T await(KafkaFuture<T> answer) {
+        try (Progress progress =
+                answer.isDone() ? null : new Progress(terminal, true, () -> "waiting for the cluster")) {
+            return answer.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e.getCause());
+        } catch (InterruptedException e) {
+            throw new Failure("interrupted");
+        }
+    }
+
+    /** Returns nothing if the user lacks the right, the cluster the request, or the topic is gone. */
+    <T> Optional<T> ifAllowed(KafkaFuture<T> answer) {
+        try {
+            return Optional.of(await(answer));
+        } catch (AuthorizationException | UnsupportedVersionException | UnknownTopicOrPartitionException e) {
+            return Optional.empty();
+        }
+    }
+
+    List<Integer> liveBrokers() {
+        return await(brokers).stream().map(Node::id).toList();
+    }
+
+    Set<String> topicNames(boolean internal) {
+        return new TreeSet<>(await(
+                admin.listTopics(new ListTopicsOptions().listInternal(internal)).names()));
+    }
+
+    Optional<TopicDescription> findTopic(String name) {
+        try {
+            return Optional.of(
+                    await(admin.describeTopics(List.of(name)).topicNameValues().get(name)));
+        } catch (UnknownTopicOrPartitionException e) {
+            return Optional.empty();
+        } catch (AuthorizationException | InvalidTopicException e) {
+            throw new Failure("the topic " + name + ": " + Failure.describe(e));
+        }
+    }
+
+    TopicDescription topic(String name) {
+        return findTopic(name).orElseThrow(() -> Failure.unknown("topic", name, topicNames(true)));
+    }
+
+    /** Leaves out the topics that are gone or closed to this user. */
+    List<TopicDescription> topics(Collection<String> names) {
+        return new TreeMap<>(admin.describeTopics(names).topicNameValues())
+                .values().stream().flatMap(answer -> ifAllowed(answer).stream()).toList();
+    }
+
+    KafkaFuture<Config> config(ConfigResource.Type type, String name) {
+        ConfigResource resource = new ConfigResource(type, name);
+        return admin.describeConfigs(List.of(resource)).values().get(resource);
+    }
+
+    /** Returns the partitions with these numbers, or all of them. Each must have a leader. */
+    List<TopicPartition> partitions(String name, List<Integer> numbers) {
+        TopicDescription topic = topic(name);
+        int count = topic.partitions().size();
+        List<TopicPartition> chosen = new ArrayList<>();
+        for (int number : numbers.isEmpty() ? IntStream.range(0, count).boxed().toList() : new TreeSet<>(numbers)) {
+            if (number < 0 || number >= count) {
+                throw new Failure("the topic " + name + " has the partitions 0 to " + (count - 1) + ", not " + number);
+            }
+            TopicPartitionInfo partition = topic.partitions().get(number);
+            if (!Causes.hasLeader(partition)) {
+                throw new Failure(
+                        name + "-" + number + ": " + String.join("; ", Causes.ofReplicas(partition, liveBrokers(), 1))
+                                + "; -p selects other partitions");
+            }
+            chosen.add(new TopicPartition(name, number));
+        }
+        return chosen;
+    }
+
+    Map<TopicPartition, Long> offsets(
+            Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation) {
+        Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
+        if (!partitions.isEmpty()) {
+            Map<TopicPartition, OffsetSpec> asked =
+                    partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> which));
+            await(admin.listOffsets(asked, new ListOffsetsOptions(isolation)).all())
+                    .forEach((partition, found) -> offsets.put(partition, found.offset()));
+        }
+        return offsets;
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ZERO);
+    }
+}

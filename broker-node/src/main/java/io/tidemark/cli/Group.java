@@ -1,0 +1,80 @@
+package io.tidemark.cli;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+
+/** A consumer group with its committed offsets. */
+record Group(ConsumerGroupDescription description, Map<TopicPartition, Long> offsets) {
+    static List<GroupListing> all(Cluster cluster) {
+        return cluster.await(cluster.admin.listGroups().all()).stream()
+                .sorted(Comparator.comparing(GroupListing::groupId))
+                .toList();
+    }
+
+    static Group named(Cluster cluster, String name) {
+        return find(cluster, name)
+                .orElseThrow(() -> Failure.unknown(
+                        "group",
+                        name,
+                        all(cluster).stream().map(GroupListing::groupId).toList()));
+    }
+
+    static Optional<Group> find(Cluster cluster, String name) {
+        try {
+            ConsumerGroupDescription description = cluster.await(
+                            cluster.admin.describeConsumerGroups(List.of(name)).all())
+                    .get(name);
+            Map<TopicPartition, Long> offsets = new TreeMap<>(Cluster.ORDER);
+            cluster.await(cluster.admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata())
+                    .forEach((partition, committed) -> {
+                        if (committed != null) {
+                            offsets.put(partition, committed.offset());
+                        }
+                    });
+            // Kafka 3 describes an unknown group as dead.
+            return description.groupState() == GroupState.DEAD
+                    ? Optional.empty()
+                    : Optional.of(new Group(description, offsets));
+        } catch (GroupIdNotFoundException e) {
+            return Optional.empty();
+        } catch (AuthorizationException e) {
+            throw new Failure("the group " + name + ": " + Failure.describe(e));
+        }
+    }
+
+    String name() {
+        return description.groupId();
+    }
+
+    List<String> topics() {
+        return offsets.keySet().stream().map(TopicPartition::topic).distinct().toList();
+    }
+
+    Map<TopicPartition, MemberDescription> owners() {
+        Map<TopicPartition, MemberDescription> owners = new HashMap<>();
+        description
+                .members()
+                .forEach(member ->
+                        member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
+        return owners;
+    }
+
+    void requireNoMembers() {
+        description.members().stream().findFirst().ifPresent(member -> {
+            throw new Failure("the group " + name() + " has "
+                    + Text.count(description.members().size(), "member") + ", such as " + member.clientId() + " at "
+                    + member.host() + "; stop them first");
+        });
+    }
+}

@@ -1,0 +1,28 @@
+package io.tidemark.cli;
+
+import java.util.List;
+import org.apache.kafka.clients.admin.GroupListing;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "list", description = "Lists the groups.")
+final class GroupList extends ClientCommand {
+    @Option(names = "--names", description = "prints only the names")
+    private boolean onlyNames;
+
+    @Override
+    void run(Cluster cluster) {
+        List<GroupListing> groups = Group.all(cluster);
+        if (onlyNames) {
+            List<String> names = groups.stream().map(GroupListing::groupId).toList();
+            print(names, names);
+            return;
+        }
+        Table table = new Table("group", "state", "type");
+        groups.forEach(group -> table.row(
+                group.groupId(),
+                group.groupState().map(String::valueOf).orElse(null),
+                group.type().map(String::valueOf).orElse(null)));
+        print(table);
+    }
+}

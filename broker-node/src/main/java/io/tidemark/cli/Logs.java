@@ -1,0 +1,37 @@
+package io.tidemark.cli;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+
+/** The offsets of the partitions of some topics. A partition without a leader has none. */
+record Logs(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends, Map<TopicPartition, Long> stable) {
+    /** Asks in this order, so that no start is above its end, and only an open transaction leaves stable below it. */
+    static Logs of(Cluster cluster, List<TopicDescription> topics) {
+        List<TopicPartition> led = topics.stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(Causes::hasLeader)
+                        .map(partition -> new TopicPartition(topic.name(), partition.partition())))
+                .toList();
+        return new Logs(
+                Position.START.in(cluster, led, IsolationLevel.READ_UNCOMMITTED),
+                Position.END.in(cluster, led, IsolationLevel.READ_UNCOMMITTED),
+                Position.END.in(cluster, led, IsolationLevel.READ_COMMITTED));
+    }
+
+    /** An upper bound of the records: markers have offsets too, and compaction leaves gaps. */
+    long offsets() {
+        return ends.entrySet().stream()
+                .mapToLong(end -> end.getValue() - starts.get(end.getKey()))
+                .sum();
+    }
+
+    Optional<String> openTransaction(TopicPartition partition) {
+        return ends.containsKey(partition) && stable.get(partition) < ends.get(partition)
+                ? Optional.of("an open transaction holds read_committed consumers at offset " + stable.get(partition))
+                : Optional.empty();
+    }
+}

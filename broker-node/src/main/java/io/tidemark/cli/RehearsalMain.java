@@ -1,0 +1,37 @@
+package io.tidemark.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tidemark.node.ProcessStart;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+
+/** Runs the usual commands against a scratch node, so that their classes can be recorded: {@code RehearsalMain HOST:PORT}. */
+public final class RehearsalMain {
+    private static final List<String> COMMANDS = List.of(
+            "topic create t",
+            "produce t --json",
+            "topic list",
+            "topic describe t",
+            "consume t --until end --json",
+            "group seek g -t t --to start --yes",
+            "group lag",
+            "topic list --help");
+
+    private RehearsalMain() {}
+
+    public static void main(String[] arguments) {
+        ProcessStart.begin();
+        int status = 0;
+        for (String command : COMMANDS) {
+            InputStream record = new ByteArrayInputStream("{\"value\":\"v\"}".getBytes(UTF_8));
+            status |= CliMain.run(
+                    new Terminal(
+                            record, System.out, System.err, Map.of("TIDEMARK_BOOTSTRAP", arguments[0]), false, false),
+                    command.split(" "));
+        }
+        System.exit(status);
+    }
+}

@@ -1,0 +1,18 @@
+package io.tidemark.cli;
+
+import picocli.CommandLine.Command;
+
+/** The commands for topics. */
+@Command(
+        name = "topic",
+        description = "Lists, describes and changes topics.",
+        subcommands = {
+            TopicList.class,
+            TopicDescribe.class,
+            TopicCreate.class,
+            TopicConfig.class,
+            TopicGrow.class,
+            TopicTrim.class,
+            TopicDelete.class
+        })
+final class TopicCommands {}

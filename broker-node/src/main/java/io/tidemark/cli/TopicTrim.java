@@ -1,0 +1,71 @@
+package io.tidemark.cli;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "trim",
+        description = "Deletes the records before a position.",
+        footer = "%nExample: tidemark topic trim orders --before -7d")
+final class TopicTrim extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic's name")
+    private String name;
+
+    @Option(
+            names = {"--before", "--to"},
+            paramLabel = "POSITION",
+            required = true,
+            description = Position.FORMS)
+    private Position before;
+
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "N",
+            split = ",",
+            description = "only these partitions")
+    private List<Integer> numbers = new ArrayList<>();
+
+    @Mixin
+    private Confirmation confirmation;
+
+    @Override
+    void run(Cluster cluster) throws IOException {
+        List<TopicPartition> partitions = cluster.partitions(name, numbers);
+        Map<TopicPartition, Long> starts = Position.START.in(cluster, partitions, IsolationLevel.READ_UNCOMMITTED);
+        Map<TopicPartition, RecordsToDelete> cuts = new HashMap<>();
+        Table table = new Table("partition", "oldStart", "newStart");
+        before.in(cluster, partitions, IsolationLevel.READ_COMMITTED).forEach((partition, offset) -> {
+            if (offset > starts.get(partition)) {
+                cuts.put(partition, RecordsToDelete.beforeOffset(offset));
+                table.row(partition.partition(), starts.get(partition), offset);
+            }
+        });
+        if (!cuts.isEmpty()) {
+            long records = cuts.entrySet().stream()
+                    .mapToLong(cut -> cut.getValue().beforeOffset() - starts.get(cut.getKey()))
+                    .sum();
+            List<String> loss = new ArrayList<>(table.lines());
+            loss.add("this deletes up to " + Text.count(records, "record") + " of " + name + " for good");
+            confirmation.require(terminal, loss);
+            try {
+                cluster.await(cluster.admin.deleteRecords(cuts).all());
+            } catch (PolicyViolationException e) {
+                throw new Failure("cannot trim " + name + ": its cleanup.policy lacks 'delete'");
+            }
+        }
+        print(
+                Table.object("topic", name, "partitions", table.rows()),
+                List.of("trimmed " + Text.count(cuts.size(), "partition") + " of " + name));
+    }
+}

@@ -1,0 +1,206 @@
+package io.tidemark.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.junit.Api;
+import io.tidemark.junit.KafkaError;
+import io.tidemark.junit.Tidemark;
+import io.tidemark.junit.TidemarkCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The commands for topics, records and groups, against a real cluster. */
+@Tag("long")
+@Tidemark(brokers = 3)
+class CommandsTest {
+    private final TidemarkCluster cluster;
+    private boolean interactive;
+
+    private record Run(int status, String out, String err) {
+        JsonNode json() throws IOException {
+            return new ObjectMapper().readTree(out);
+        }
+    }
+
+    CommandsTest(TidemarkCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    private Run run(int status, String command, String... input) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Terminal terminal = new Terminal(
+                new ByteArrayInputStream(String.join("\n", input).getBytes(UTF_8)),
+                new PrintStream(out, false, UTF_8),
+                new PrintStream(err, true, UTF_8),
+                Map.of("TIDEMARK_BOOTSTRAP", cluster.bootstrapServers()),
+                interactive,
+                false);
+        Run run = new Run(CliMain.run(terminal, command.split(" ")), out.toString(UTF_8), err.toString(UTF_8));
+        assertThat(run.status).as("%s: %s", command, run).isEqualTo(status);
+        assertThat(run.err).doesNotContain("\tat ");
+        return run;
+    }
+
+    private String read(String arguments) {
+        return run(0, "consume " + arguments).out.replace('\n', ' ').strip();
+    }
+
+    /** Writes a, b and c, which are 30, 20 and 1 minutes old. */
+    private void aged(String topic) {
+        cluster.createTopic(topic);
+        long now = System.currentTimeMillis();
+        String line = "{\"value\":\"%s\",\"timestamp\":%d}";
+        run(
+                0,
+                "produce --json " + topic,
+                line.formatted("a", now - 1_800_000),
+                line.formatted("b", now - 1_200_000),
+                line.formatted("c", now - 60_000));
+    }
+
+    /** A change reaches the brokers one after the other. */
+    private void awaitTopic(String name, String fact) {
+        Awaitility.await()
+                .untilAsserted(
+                        () -> assertThat(run(0, "topic describe " + name).out).contains(fact));
+    }
+
+    @Test
+    void topicOfTheLongestNameIsCreatedChangedAndDeleted() throws IOException {
+        String name = "n".repeat(249);
+        assertThat(run(0, "topic create " + name + " -p 2 -c cleanup.policy=compact,delete").err)
+                .startsWith("cluster " + cluster.bootstrapServers());
+        assertThat(run(1, "topic create " + name).err).contains("exists");
+        assertThat(run(0, "topic create --json --if-not-exists " + name)
+                        .json()
+                        .get("created")
+                        .asBoolean())
+                .isFalse();
+        run(0, "topic grow -p 3 " + name);
+        awaitTopic(name, "3 partitions");
+        assertThat(run(1, "topic grow -p 1 " + name).err).contains("cannot shrink");
+        run(0, "topic config " + name + " retention.ms=5000000 --unset cleanup.policy");
+        awaitTopic(name, "retention.ms=5000000");
+        assertThat(run(0, "topic config " + name).out).containsPattern("cleanup.policy +delete +default");
+        assertThat(run(0, "topic list").out).containsPattern(name + " +3 +3 +0 +0");
+        assertThat(run(2, "topic delete " + name).err).contains("this deletes " + name, "--yes");
+        assertThat(run(1, "topic delete --yes " + name + " absent").err).contains("absent does not exist");
+        interactive = true;
+        run(1, "topic delete " + name, "");
+        assertThat(run(0, "topic delete " + name, "y").out).contains("deleted " + name);
+    }
+
+    @Test
+    void jsonKeepsEveryPartOfARecord() {
+        cluster.createTopic("json:2");
+        String lines = """
+                {"topic":"json","partition":1,"offset":0,"timestamp":NOW,"key":null,"valueBase64":"/wA=","headers":[]}
+                {"topic":"json","partition":1,"offset":1,"timestamp":NOW,"key":"","value":"ä\\u000a\\u001b😀","headers":[]}
+                {"topic":"json","partition":1,"offset":2,"timestamp":NOW,"keyBase64":"gA==","value":null,"headers":[{"key":"h","value":null},{"key":"h","valueBase64":"/g=="}]}
+                """.replace("NOW", String.valueOf(System.currentTimeMillis() - 1_000));
+        run(0, "produce json --json --keep-partitions -z zstd", lines);
+        assertThat(run(0, "consume json --until end --json").out).isEqualTo(lines);
+        assertThat(read("json --until end -K :")).isEqualTo("null:\\xff\\x00 :ä\\n\\x1b😀 \\x80:null");
+    }
+
+    @Test
+    void badLineEndsTheInputAndSaysWhatWasWritten() {
+        cluster.createTopic("lines");
+        assertThat(run(1, "produce lines -K : -Z", "\uFEFFa:1:${x}\r", "b:", "c", "d:4").err)
+                .contains("line 3", "acknowledged 2 of the first 2");
+        for (String bad : List.of(
+                "x",
+                "{\"key\":\"a\"}",
+                "{\"value\":1}",
+                "{\"valu\":\"a\"}",
+                "{\"value\":\"a\"}{}",
+                "{\"valueBase64\":\"?\"}")) {
+            assertThat(run(1, "produce lines --json", bad).err).contains("line 1");
+        }
+        assertThat(run(1, "produce lines -p 1", "a").err).contains("no partition 1");
+        assertThat(run(1, "produce lines", "a".repeat(2_000_000)).err).contains("max.message.bytes");
+        cluster.failNext(Api.PRODUCE, KafkaError.INVALID_RECORD);
+        assertThat(run(1, "produce lines", "a").err).contains("acknowledged 0");
+        assertThat(read("lines --until end -K =")).isEqualTo("a=1:${x} b=null");
+        assertThat(run(1, "consume linse").err).contains("did you mean lines?");
+    }
+
+    @Test
+    void positionsAreOffsetsOrTimes() {
+        aged("times");
+        assertThat(read("times --from -10m --until end")).isEqualTo("c");
+        assertThat(read("times --until -10m")).isEqualTo("a b");
+        assertThat(read("times --from 1 --until 2")).isEqualTo("b");
+        assertThat(read("times --from now --until end")).isEmpty();
+        assertThat(read("times -n 1")).isEqualTo("a");
+        assertThat(run(2, "consume times --from yesterday").err).contains("-10m");
+        assertThat(run(1, "topic trim times --before 30 -y").err).contains("ends at the offset 3");
+        assertThat(run(0, "topic trim times --before -25m -y").err).contains("up to 1 record ");
+        assertThat(read("times --until end")).isEqualTo("b c");
+    }
+
+    @Test
+    void groupCommitsOnlyWhatWasPrintedAndShowsItsLag() throws IOException {
+        aged("lag");
+        assertThat(read("lag -g billing -n 1")).isEqualTo("a");
+        JsonNode row = run(0, "group lag billing --json").json().get(0);
+        assertThat(row.get("lag").asLong()).isEqualTo(2);
+        assertThat(row.get("lagSeconds").asLong()).isBetween(1_200L, 1_500L);
+        assertThat(row.get("causes").toString()).contains("no members");
+        run(2, "group seek billing --to end");
+        assertThat(read("lag -g billing --until end")).isEqualTo("b c");
+        run(0, "group seek billing --to -10m --yes");
+        assertThat(run(0, "group describe billing").out).containsPattern("lag +0 +2");
+        assertThat(run(0, "group list --names").out).isEqualTo("billing\n");
+        run(0, "group delete billing --yes");
+        assertThat(run(1, "group lag billing").err).contains("does not exist");
+    }
+
+    @Test
+    void openTransactionIsNamedAndNeitherItNorItsMarkerIsAwaited() {
+        aged("ledger");
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "t"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("ledger", "open"));
+            producer.flush();
+            assertThat(run(0, "topic describe ledger").out)
+                    .contains("open transaction holds read_committed consumers at offset 3");
+            assertThat(read("ledger --until end")).isEqualTo("a b c");
+            producer.abortTransaction();
+        }
+        awaitTopic("ledger", " 5\n");
+        assertThat(read("ledger --until end")).isEqualTo("a b c");
+        assertThat(read("ledger --until end --uncommitted")).isEqualTo("a b c open");
+    }
+
+    @Test
+    void refusedWritesAndConnectionsNameTheirCause() {
+        cluster.createTopic("short min.insync.replicas=3");
+        cluster.kill(1);
+        String cause = "acks=all refused: 2 in sync, min ISR 3; broker 1 is down";
+        assertThat(run(0, "topic describe short").out).contains(cause);
+        assertThat(run(1, "produce short -X retries=0", "a").err).contains(cause);
+        String first = cluster.bootstrapServers().split(",", -1)[0];
+        assertThat(run(1, "topic list -b " + first).err).contains(first + " refuses the connection");
+        cluster.start(1);
+        assertThat(run(1, "topic list -X security.protocol=SSL").err).contains("does not speak TLS");
+    }
+}
