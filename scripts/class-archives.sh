@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Records the classes that nodes load in archives, which later starts map into memory.
+# Records the classes that nodes and commands load in archives, which later starts map into memory.
 #
-# usage: scripts/class-archives.sh [--missing] [broker] [controller]
+# usage: scripts/class-archives.sh [--missing] [broker] [controller] [cli]
 #
 #   --missing   only the archives that do not exist yet
 #
 # A node spends most of its start on loading classes. An archive comes from a short run of a node on this machine, and
 # fits only this Java and these jars in their present folder. Nodes also run without archives, but start more slowly and
-# need more memory. scripts/dev/build.sh and "cluster.sh deploy" run this script; run it yourself if you unpacked the
-# tarball by hand. If no archive can be made for a role, the script prints that and does not fail.
+# need more memory. The build, "cluster.sh deploy", the .deb and the image run this script; run it yourself if you
+# unpacked the tarball by hand. If no archive can be made for a role, the script prints that and does not fail.
 #
 # Environment: JAVA_HOME, TMPDIR.
 set -euo pipefail
@@ -21,29 +21,31 @@ while [[ $# -gt 0 ]]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
     --missing) missing=yes; shift ;;
-    broker | controller) roles+=("$1"); shift ;;
+    broker | controller | cli) roles+=("$1"); shift ;;
     *) die "unknown argument $1 (--help explains)" ;;
   esac
 done
-[[ ${#roles[@]} -gt 0 ]] || roles=(broker controller)
+[[ ${#roles[@]} -gt 0 ]] || roles=(broker controller cli)
 require_java
 require_class_path
 [[ -n ${CLASS_ARCHIVES:-} ]] || die "TIDEMARK_CLASSPATH is set, and nodes that start with it do not use archives"
-mkdir -p "$CLASS_ARCHIVES"
+mkdir -p "$CLASS_ARCHIVES" && [[ -w $CLASS_ARCHIVES ]] || die "cannot write to $CLASS_ARCHIVES; run this as the owner of $ROOT"
 training=$(mktemp -d "${TMPDIR:-/tmp}/tidemark-archive.XXXXXX")
 trap 'rm -rf "$training"' EXIT
 
 # Records the classes of the role $1 while the class $2 runs with the roles $3, until the pattern $4 is in its output or
 # its log. Repeats a run that ends early once, because another process may have taken its port.
 record_classes() {
-  local archive=$CLASS_ARCHIVES/$1.jsa attempt
+  local archive attempt
+  archive=$(archive_of "$1")
   [[ $missing == no || ! -s $archive ]] || return 0
-  echo "recording the classes that a $1 loads"
-  rm -f "$archive"
+  echo "recording the classes that a ${1/cli/command} loads"
+  rm -f "$archive" "$CLASS_ARCHIVES/$1"-*.aot
   for attempt in 1 2; do
     # Uses a temporary name until the archive is complete, because a node may start meanwhile.
     run_node "$training/$1-$attempt" "$archive.$$" "$@"
     if [[ -s $archive.$$ ]]; then
+      chmod a+r "$archive.$$"
       mv "$archive.$$" "$archive"
       return
     fi
@@ -55,7 +57,9 @@ record_classes() {
 # Runs a node in the directory $1, and records its classes in the file $2; the other arguments are those of
 # record_classes.
 run_node() {
-  local home=$1 archive=$2 port=$((20000 + RANDOM % 9000)) node
+  local home=$1 archive=$2 port=$((20000 + RANDOM % 9000)) node record=("-XX:ArchiveClassesAtExit=$2") of_node=()
+  # Cached machine code could crash on another processor, where an image runs.
+  [[ $JAVA_MAJOR -lt 25 ]] || record=("-XX:AOTCacheOutput=$archive" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
   shift 2
   while port_accepts 127.0.0.1 "$port" || port_accepts 127.0.0.1 "$((port + 1))"; do
     port=$((port + 2))
@@ -68,17 +72,24 @@ run_node() {
     echo "log.dirs=$home/node"
     [[ $3 != *broker* ]] || echo "listeners=PLAINTEXT://127.0.0.1:$port"
     echo "health.port=0"
+    [[ $1 != cli ]] || printf '%s\n' offsets.topic.replication.factor=1 offsets.topic.num.partitions=1
   } >"$home/node.properties"
-  jvm_options "$1" "$home/logs"
+  [[ $1 == cli ]] || of_node=("${record[@]}")
+  jvm_options "${1/cli/broker}" "$home/logs"
   "$JAVA" "${JVM_OPTIONS[@]}" -cp "$CLASS_PATH" io.tidemark.node.FormatMain \
     format --config "$home/node.properties" --cluster-id AAAAAAAAAAAAAAAAAAAAAA >/dev/null
-  "$JAVA" "${JVM_OPTIONS[@]}" "-XX:ArchiveClassesAtExit=$archive" -cp "$CLASS_PATH" \
+  "$JAVA" "${JVM_OPTIONS[@]}" "${of_node[@]}" -cp "$CLASS_PATH" \
     "$2" "$home/node.properties" >"$home/logs/out" 2>&1 &
   node=$!
   is_trained() { grep -qrs "$1" "$2" || ! kill -0 "$3" 2>/dev/null; }
   # Long enough for a busy machine, for example if several nodes are installed at once.
-  if wait_for 180 is_trained "$4" "$home/logs" "$node" && kill -TERM "$node" 2>/dev/null; then
-    wait "$node" || true
+  if wait_for 180 is_trained "$4" "$home/logs" "$node"; then
+    if [[ $1 == cli ]]; then
+      client_options
+      "$JAVA" "${CLIENT_OPTIONS[@]}" "${record[@]}" -cp "$CLASS_PATH" io.tidemark.cli.RehearsalMain "127.0.0.1:$port" \
+        >>"$home/logs/out" 2>&1 || rm -f "$archive"
+    fi
+    ! kill -TERM "$node" 2>/dev/null || wait "$node" || true
   fi
   kill -KILL "$node" 2>/dev/null || true
 }
@@ -92,7 +103,7 @@ why_not() {
 
 for role in "${roles[@]}"; do
   case $role in
-    broker) record_classes broker io.tidemark.broker.app.StandaloneMain broker,controller "TIDEMARK READY" ;;
+    broker | cli) record_classes "$role" io.tidemark.broker.app.StandaloneMain broker,controller "TIDEMARK READY" ;;
     controller) record_classes controller io.tidemark.quorum.app.ControllerMain controller "the active controller is 1" ;;
   esac
 done

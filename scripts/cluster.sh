@@ -2,6 +2,7 @@
 # Operates a cluster from one inventory file. Each node is a process on this machine or, over ssh, on another one.
 #
 # usage: scripts/cluster.sh [--inventory FILE] [--data DIR] [--dry-run] COMMAND [ARGUMENTS]
+#        scripts/cluster.sh --node-file FILE status|health|why|safe-to-stop [ARGUMENTS]
 #        scripts/cluster.sh COMMAND --help
 #
 #   deploy [--tarball FILE] [--start]  installs Tidemark on the other machines of the inventory: builds a tarball, or
@@ -106,6 +107,7 @@ dry_run=no
 # standard input.
 on=
 
+[[ " $*" != *" --node-file"* ]] || exec "$BIN/tidemark" cluster "$@"
 while [[ $# -gt 0 ]]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
@@ -123,6 +125,10 @@ shift
 cluster_name=$(basename "$inventory" .conf)
 # shellcheck source-path=SCRIPTDIR source=commands.sh
 source "$(dirname "$0")/commands.sh"
+# shellcheck source-path=SCRIPTDIR source=inventory.sh
+source "$(dirname "$0")/inventory.sh"
+# shellcheck source-path=SCRIPTDIR source=kafka-variables.sh
+source "$(dirname "$0")/kafka-variables.sh"
 # shellcheck source-path=SCRIPTDIR source=hosts.sh
 source "$(dirname "$0")/hosts.sh"
 # shellcheck source-path=SCRIPTDIR source=deploy.sh
@@ -134,60 +140,13 @@ source "$(dirname "$0")/secure.sh"
 
 # How the operator called this script. Messages of this script, its Java tools and other machines begin the commands
 # that they suggest with it, so that these can be pasted.
-[[ -n $on ]] || TIDEMARK_COMMAND=$(quoted "$0" "${named[@]}")
+[[ -n $on ]] || TIDEMARK_COMMAND=$(quoted "${TIDEMARK_LAUNCHED:-$0}" ${TIDEMARK_LAUNCHED:+cluster} "${named[@]}")
 export TIDEMARK_COMMAND=${TIDEMARK_COMMAND:-cluster.sh}
 
 # Prints the command "$*" of this script as the operator can paste it.
 hint() { echo "$TIDEMARK_COMMAND $*"; }
 
 # --- inventory
-
-ids=()
-declare -A role host port directory
-settings=()
-# Settings of single nodes, as KEY=VALUE KEY=VALUE.
-declare -A own_settings
-
-read_inventory() {
-  [[ -r $inventory ]] || die "cannot read the inventory $inventory"
-  local line=0 id a b c d rest
-  local -A node_at=()
-  while read -r id a b c d rest || [[ -n ${id:-} ]]; do
-    line=$((line + 1))
-    if [[ -z $id || $id == \#* ]]; then
-      continue
-    fi
-    if [[ $id == set && $a =~ ^(controller|broker|all)$ && $b == *=* ]]; then
-      settings+=("$a $b${c:+ $c}${d:+ $d}${rest:+ $rest}")
-      continue
-    fi
-    if [[ $id == host ]]; then
-      # shellcheck disable=SC2086
-      read_host_line "$a" ${b:-} ${c:-} ${d:-} ${rest:-} \
-        || die "$inventory, line $line: expected host HOST|all KEY=VALUE, KEY one of user, port, identity, known_hosts," \
-          "java_home, install, data"
-      continue
-    fi
-    [[ $id =~ ^[0-9]+$ && $a =~ ^(controller|broker)$ && $c =~ ^[0-9]+$ && -n $d && $rest =~ ^([^=\ ]+=[^\ ]*\ *)*$ ]] \
-      || die "$inventory, line $line: expected ID controller|broker HOST PORT DIRECTORY [KEY=VALUE...]," \
-        "set ROLE KEY=VALUE or host HOST KEY=VALUE"
-    [[ -z ${role[$id]:-} ]] || die "$inventory, line $line: node $id is listed twice"
-    [[ -z ${node_at["$b:$c"]:-} ]] \
-      || die "$inventory, line $line: node $id has the address of node ${node_at["$b:$c"]}, $b:$c"
-    node_at["$b:$c"]=$id
-    ids+=("$id")
-    role[$id]=$a
-    host[$id]=$b
-    port[$id]=$c
-    directory[$id]=$d
-    own_settings[$id]=$rest
-  done <"$inventory"
-  [[ ${#ids[@]} -gt 0 ]] || die "$inventory lists no node"
-  # Directories of other machines are resolved there.
-  for id in "${ids[@]}"; do
-    ! is_here "$id" || [[ ${directory[$id]} == /* ]] || directory[$id]=$data/${directory[$id]}
-  done
-}
 
 of_role() {
   local id
@@ -820,7 +779,8 @@ require_may_join() {
 java_tool() { if [[ $dry_run == yes ]]; then quoted "$JAVA" "$@"; else "$JAVA" "$@"; fi; }
 
 model_main() {
-  "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.node.FormatMain "$@"
+  archive_options controller
+  "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "${ARCHIVE_OPTIONS[@]}" -cp "$CLASS_PATH" io.tidemark.node.FormatMain "$@"
 }
 
 # Queries or changes the quorum: quorum_main COMMAND ARGUMENTS...
@@ -1065,6 +1025,7 @@ else
 fi
 name_cluster
 use_operator_of "$data"
+[[ ! $name =~ ^(deploy|up|start|restart|roll|run|unit|secure)$ ]] || warn_of_kafka_variables
 case $command in
   deploy) deploy ;;
   format) format ;;

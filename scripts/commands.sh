@@ -26,7 +26,7 @@ help_of() {
     /^usage:/ { print; print "" }
     /^( ? ?[^ ]|$)/ { shown = index($0 " ", "  " wanted " ") == 1 }
     shown'
-  printf '\n%s --help explains the options before COMMAND, and the environment.\n' "$0"
+  printf '\n%s --help explains the options before COMMAND, and the environment.\n' "$(command_for "${0##*/}")"
 }
 
 # Prints the line of the standard input that differs least from $1, if it differs little.
@@ -62,7 +62,7 @@ did_you_mean() {
 
 # Ends the script, because there is no command $1, and names a similar one.
 unknown_command() {
-  die "unknown command $1$(did_you_mean "$1" "$(synopses | sed -E 's/ [^a-z].*//')") ($0 --help lists all)"
+  die "unknown command $1$(did_you_mean "$1" "$(synopses | sed -E 's/ [^a-z].*//')") ($(command_for "${0##*/}") --help lists all)"
 }
 
 # Checks the arguments "${@:2}" of the command $1, and stores them in GIVEN and WORDS.
@@ -108,7 +108,7 @@ take_arguments() {
 }
 
 # Ends the script with the problem "$*" and the synopsis of the command.
-misused() { die "$*; usage: $0 $synopsis"; }
+misused() { die "$*; usage: $(command_for "${0##*/}") $synopsis"; }
 
 # Ends the script unless $2 can be the argument $1 of the synopsis. $3 is the command or the option that needs it.
 require_value() {

@@ -48,17 +48,17 @@ cksum_of() {
 install_on() {
   local id mine=() directory answer place
   directory=$(install_of "$1")
-  place=$(quoted "$directory/versions/$3")
+  place=$(far "$directory/versions/$3")
   answer=$(over_ssh "$1" "command -v bash >/dev/null || { echo 'bash is missing' >&2; exit 1; }; test -d $place && echo there || echo missing") \
     || return
   if [[ $dry_run == yes ]]; then
     echo "$answer"
   fi
   if [[ $answer != there ]]; then
-    over_ssh "$1" "new=$(quoted "$directory/versions")/.new-\$\$; mkdir -p \"\$new\" \
+    over_ssh "$1" "new=$(far "$directory/versions")/.new-\$\$; mkdir -p \"\$new\" \
 && tar -xzf - -C \"\$new\" --strip-components=1 && mv \"\$new\" $place || { rm -rf \"\$new\"; exit 1; }" "$2" || return
   fi
-  over_ssh "$1" "cd $(quoted "$directory") && ln -sfn $(quoted "versions/$3") current.new && mv -fT current.new current" \
+  over_ssh "$1" "cd $(far "$directory") && ln -sfn $(quoted "versions/$3") current.new && mv -fT current.new current" \
     || return
   over_ssh "$1" "$(prune_command "$directory" "$3")" || return
   for id in "${ids[@]}"; do
@@ -73,7 +73,7 @@ install_on() {
 # processes cannot be found, so all installations are kept.
 prune_command() {
   cat <<COMMAND
-cd $(quoted "$1/versions") && touch $(quoted "$2") || exit 0
+cd $(far "$1/versions") && touch $(quoted "$2") || exit 0
 test -d /proc/self || exit 0
 running=\$(cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' '\\n')
 ls -1t | tail -n +$((VERSIONS_KEPT + 1)) | while read -r old; do

@@ -1,11 +1,15 @@
 #!/usr/bin/env bash
-# Packs Tidemark into one tarball: bin, lib, config and docs. The tarball needs only bash and a JDK of 17 or later.
+# Packs Tidemark with Kafka's tools, the drills and the manual. The plain tarball needs only bash and Java 17 or later.
 #
-# usage: scripts/dist.sh [--out FILE]
+# usage: scripts/dist.sh [--runtime [--jdk DIR]] [--deb | --junit] [--out FILE]
 #
-#   --out FILE   where the tarball goes (default target/tidemark-VERSION.tar.gz)
+#   --runtime    adds a Java of its own, and keeps only the native libraries of this platform
+#   --jdk DIR    the JDK that it is made from (default the newest of this Java and those in /usr/lib/jvm)
+#   --deb        makes a Debian package in place of the tarball
+#   --junit      makes the jar for tests with JUnit 5, and its POM beside it; "mvn install" installs both
+#   --out FILE   where the package goes (default target/tidemark-VERSION.tar.gz, or the like)
 #
-# Prints the tarball's path. With GNU tar, the same jars always give the same bytes.
+# Prints the package's path. With GNU tar, the same jars always give the same bytes of the plain tarball.
 #
 # Environment: JAVA_HOME; TIDEMARK_CLASSPATH to pack other classes than the built jars.
 set -euo pipefail
@@ -13,20 +17,30 @@ set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 
 out=
+form=tarball
+runtime=no
+jdk=
 while [[ $# -gt 0 ]]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
     --out) [[ $# -ge 2 ]] || die "$1 needs a value"; out=$2; shift 2 ;;
+    --runtime) runtime=yes; shift ;;
+    --jdk) [[ -x ${2:-}/bin/jlink ]] || die "$1 needs the folder of a JDK"; jdk=$2; runtime=yes; shift 2 ;;
+    --deb | --junit) [[ $form == tarball ]] || die "--deb and --junit exclude each other"; form=${1#--}; shift ;;
     *) die "unknown argument $1 (--help explains)" ;;
   esac
 done
+# shellcheck source-path=SCRIPTDIR source=package/forms.sh
+source "$(dirname "$0")/package/forms.sh"
 # Only the scripts that operate and drill a cluster; the others need the sources or are for tests.
 SCRIPTS=(class-archives.sh cluster.sh commands.sh lib.sh hosts.sh deploy.sh roll.sh secure.sh metadata-log.sh log.sh
-  tidemark.sh drill.sh)
+  tidemark.sh drill.sh tidemark kafka.sh quickstart.sh inventory.sh kafka-variables.sh completion.sh completion.txt)
 
-version=$(sed -n 's#^  <version>\(.*\)</version>$#\1#p' "$ROOT/pom.xml" | head -n 1)
+version=$(own_version)
 [[ -n $version ]] || die "cannot find the version in $ROOT/pom.xml"
-out=${out:-$ROOT/target/tidemark-$version.tar.gz}
+[[ $form$runtime != junityes ]] || die "--junit uses the Java of the tests, and takes no --runtime"
+[[ $form != deb ]] || command -v dpkg-deb >/dev/null || die "--deb needs dpkg-deb; on Debian it is in the package dpkg"
+out=${out:-$ROOT/target/$(package_name)}
 require_java
 require_class_path
 mkdir -p "$(dirname "$out")"
@@ -52,19 +66,23 @@ cp -R "$ROOT/docs" "$top/"
   mkdir -p "$(dirname "$top/$page")"
   sed "${moved[@]}" "$ROOT/$page" >"$top/$page"
 done
-cp "$ROOT/LICENSE" "$top/"
+cp "$ROOT/LICENSE" "$ROOT/NOTICE" "$top/"
+rm -rf "$top"/docs/examples/*/target
+echo "$version" >"$top/VERSION"
 # The README's first steps need the sources, so the tarball has its own.
 cat >"$work/first-steps" <<STEPS
 
-This is the package of Tidemark $version. It needs a JDK of 17 or later and bash.
+This is the package of Tidemark $version. It needs bash$([[ $runtime == yes ]] || echo " and Java 17 or later").
 
-    bin/cluster.sh format && bin/cluster.sh up      # three controllers and three brokers on this machine
-    bin/cluster.sh status
-    bin/cluster.sh bootstrap                        # the address for Kafka's clients and tools, which are not in here
-    bin/cluster.sh down
-    bin/drill.sh run leader-killed                  # kills a leader under load, and counts what was lost
+    bin/tidemark quickstart                         # kills a leader under load, and checks every record
+    bin/tidemark cache                              # once: makes nodes and commands start faster
+    bin/tidemark cluster format && bin/tidemark cluster up
+    bin/tidemark topic create orders --partitions 6
+    echo hello | bin/tidemark produce orders
+    bin/tidemark consume orders --until end
+    bin/tidemark cluster down
 
-Each script in bin answers --help. If a page names a script that is not in bin, the script is in the source tree.
+Each command answers --help. If a page names a script that is not in bin, the script is in the source tree.
 
 STEPS
 awk 'NR == FNR { steps = steps $0 "\n"; next }
@@ -95,13 +113,29 @@ for entry in "${entries[@]}"; do
   number=$((number + 1))
   pack_entry "$entry"
 done
+if [[ $form == junit ]]; then
+  pack_junit
+  echo "$out"
+  exit
+fi
+add_kafka_tools
+(cd "$top/lib" && cksum ./*.jar >digest)
+[[ $runtime == no ]] || add_runtime
+chmod -R u+w,go+rX,go-w "$top"
 find "$top" -exec touch -d 2026-01-01T00:00:00Z {} + 2>/dev/null || true
+if [[ $form == deb ]]; then
+  pack_deb
+  echo "$out"
+  exit
+fi
 
 options=()
 if tar --version 2>/dev/null | grep -q GNU; then
   options=(--sort=name --owner=0 --group=0 --numeric-owner)
 fi
-# Fast compression, because jars are compressed already.
-tar "${options[@]}" -cf - -C "$work" "tidemark-$version" | gzip -n -1 >"$work/tarball"
+# Fast compression, because jars are compressed already; those beside a runtime are not.
+level=-1
+[[ $runtime == no ]] || level=-6
+tar "${options[@]}" -cf - -C "$work" "tidemark-$version" | gzip -n "$level" >"$work/tarball"
 mv "$work/tarball" "$out"
 echo "$out"

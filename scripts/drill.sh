@@ -37,7 +37,7 @@ source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/commands.sh"
 
 DRILLS=$ROOT/config/drills
-report=$ROOT/target/drills
+report=$STATE/target/drills
 parent=${TMPDIR:-/tmp}
 target=tidemark
 keep=no
@@ -84,7 +84,7 @@ while [[ $# -gt 0 ]]; do
 done
 if [[ -n $cluster_id$inventory$cluster_data$force ]]; then
   [[ -n $cluster_id ]] || usage_error "a drill on a running cluster needs --cluster-id; this prints the id:" \
-    "$(dirname "$0")/cluster.sh${inventory:+ --inventory $inventory}${cluster_data:+ --data $cluster_data} cluster-id"
+    "$(command_for cluster.sh)${inventory:+ --inventory $inventory}${cluster_data:+ --data $cluster_data} cluster-id"
   inventory=${inventory:-${TIDEMARK_INVENTORY:-$ROOT/config/local-3x3.conf}}
   cluster_data=${cluster_data:-$(default_data_of "$inventory")}
   taken=(--cluster-id "$cluster_id" --inventory "$inventory" --data "$cluster_data" ${force:+"$force"})
@@ -108,7 +108,7 @@ case $command in
     elif [[ -f $DRILLS/$name.yaml ]]; then
       files=("$DRILLS/$name.yaml")
     else
-      usage_error "unknown drill $name: scripts/drill.sh list shows all"
+      usage_error "unknown drill $name: $(command_for drill.sh) list shows all"
     fi
     ;;
 esac

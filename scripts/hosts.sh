@@ -90,6 +90,12 @@ quoted() {
   echo "${text# }"
 }
 
+# Prints the path $1 for the shell of the other machine, which starts in the home directory. Earlier releases have taken
+# "~" for the name of a folder there, and a machine that has that folder keeps using it.
+far() {
+  if [[ $1 == \~/* ]]; then echo "\$(test -d ./~ && echo ./~ || echo .)/$(quoted "${1:2}")"; else quoted "$1"; fi
+}
+
 # Sets SSH_OPTIONS for the host $1.
 ssh_options() {
   local value
@@ -132,15 +138,15 @@ over_ssh() {
 
 # Runs cluster.sh on the host $1 with the command "${@:2}".
 cluster_there() {
-  local name=$1 variable program environment=(env "TIDEMARK_COMMAND=$TIDEMARK_COMMAND") flags=() status
+  local name=$1 variable program environment=(env "TIDEMARK_COMMAND=$TIDEMARK_COMMAND") flags status
   shift
   for variable in "${PASSED_ON[@]}"; do
     [[ -z ${!variable:-} ]] || environment+=("$variable=${!variable}")
   done
   [[ -z $(host_setting_of "$name" java_home) ]] || environment+=("JAVA_HOME=$(host_setting_of "$name" java_home)")
   program=$(install_of "$name")/current/bin/cluster.sh
-  flags=(--on "$name" --data "$(data_of "$name")")
-  over_ssh "$name" "exec $(quoted "${environment[@]}" bash "$program" "${flags[@]}" "$@")" "$inventory" || {
+  flags="$(quoted --on "$name" --data) $(far "$(data_of "$name")")"
+  over_ssh "$name" "exec $(quoted "${environment[@]}" bash) $(far "$program") $flags $(quoted "$@")" "$inventory" || {
     status=$?
     [[ $status -ne 127 ]] || echo "Tidemark is not installed in $(install_of "$name"); first run: $(hint deploy)" >&2
     return "$status"

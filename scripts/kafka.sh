@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs one of Kafka's own command-line tools, fetched with Maven on first use.
+# Runs one of Kafka's own command-line tools. The package has them; a source tree fetches them with Maven.
 #
 # usage: scripts/kafka.sh TOOL [ARGUMENTS]
 #        scripts/kafka.sh TOOL --help      the tool's own help
@@ -12,16 +12,16 @@
 #
 # Example: scripts/kafka.sh topics --list
 #
-# Without --bootstrap-server, a tool talks to the cluster that cluster.sh operates: that of the inventory
-# TIDEMARK_INVENTORY, and if that is not set of config/local-3x3.conf. If that cluster is secured, the tool logs in as
-# admin, unless --command-config names the properties of another user.
+# Without --bootstrap-server, a tool talks to TIDEMARK_BOOTSTRAP, or else to the cluster that cluster.sh operates: that of
+# the inventory TIDEMARK_INVENTORY, and if that is not set of config/local-3x3.conf. If that cluster is secured, the tool
+# logs in as admin, unless --command-config names the properties of another user.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=commands.sh
 source "$(dirname "$0")/commands.sh"
 
-TOOLS=$ROOT/scripts/kafka-tools
+TOOLS=$BIN/kafka-tools
 tool=${1:-}
 case $tool in
   "") usage >&2; exit 1 ;;
@@ -65,8 +65,10 @@ shift
 server_first=" features metadata-quorum transactions "
 if [[ -n $main && $tool != dump-log && $tool != replica-verification && $# -gt 0 ]] \
   && ! grep -qxE -- '--(bootstrap-server|bootstrap-controller|help|version)(=.*)?|-h' <<<"$(printf '%s\n' "$@")"; then
-  server=(--bootstrap-server "$("$ROOT/scripts/cluster.sh" bootstrap)")
-  admin=$(admin_config_of "$(data_named_by)")
+  server=(--bootstrap-server "${TIDEMARK_BOOTSTRAP:-$("$BIN/cluster.sh" bootstrap)}")
+  admin=${TIDEMARK_COMMAND_CONFIG:-}
+  [[ -z ${TIDEMARK_BOOTSTRAP:-} || -n ${TIDEMARK_NAMED:-} ]] || echo "cluster $TIDEMARK_BOOTSTRAP" >&2
+  [[ -n $admin${TIDEMARK_BOOTSTRAP:-} ]] || admin=$(admin_config_of "$(data_named_by)")
   if [[ -e $admin && $tool != client-compatibility ]] \
     && ! grep -qxE -- '--(command-config|(producer|consumer|admin)\.config)(=.*)?' <<<"$(printf '%s\n' "$@")"; then
     server+=(--command-config "$admin")
@@ -75,9 +77,18 @@ if [[ -n $main && $tool != dump-log && $tool != replica-verification && $# -gt 0
 fi
 
 require_java
-fetch_libraries "$TOOLS" "Kafka's tools"
+if [[ -e $TOOLS/pom.xml ]]; then
+  fetch_libraries "$TOOLS" "Kafka's tools"
+  CLASS_PATH=$TOOLS/target/lib/'*'
+else
+  require_class_path
+  CLASS_PATH+=:$ROOT/lib/kafka-tools/'*'
+fi
 [[ -n $main ]] || exit 0
 # The same heap as in Kafka's own scripts. Each word of KAFKA_HEAP_OPTS is a separate option.
 read -r -a heap <<<"${KAFKA_HEAP_OPTS:--Xmx512m}"
-exec "$JAVA" "${heap[@]}" -XX:+UseSerialGC "-Dlog4j2.configurationFile=$TOOLS/log4j2.xml" \
-  -cp "$TOOLS/target/lib/*" "org.apache.kafka.tools.$main" "$@"
+[[ ${heap[*]} =~ $SETS_COLLECTOR ]] || heap+=(-XX:+UseSerialGC)
+archive_options cli
+kafka_properties
+exec "$JAVA" "${heap[@]}" "${ARCHIVE_OPTIONS[@]}" "${KAFKA_PROPERTIES[@]}" \
+  "-Dlog4j2.configurationFile=$TOOLS/log4j2.xml" -cp "$CLASS_PATH${CLASSPATH:+:$CLASSPATH}" "org.apache.kafka.tools.$main" "$@"

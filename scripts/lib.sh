@@ -1,9 +1,29 @@
 # Functions shared by the scripts; to be sourced, not run.
 # shellcheck shell=bash disable=SC2034
 
+if [[ $((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1])) -lt 401 ]]; then
+  echo "${0##*/}: Tidemark's scripts need bash 4.1 or later, and this is $BASH_VERSION; put a newer bash first on the PATH" >&2
+  exit 1
+fi
+# Before 4.4, bash takes an empty array for an unset variable.
+[[ $((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1])) -ge 404 ]] || set +u
+
 # Resolves symbolic links: a deployment points the link to another installation, and a running script must not mix the
 # files of two.
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
+
+# The folder of the scripts.
+BIN=$ROOT/scripts
+[[ -e $BIN/lib.sh ]] || BIN=$ROOT/bin
+# The folder for data, logs and reports by default: the installation, unless that belongs to the system.
+STATE=$ROOT
+if [[ $ROOT == /usr/lib/tidemark || (! -w $ROOT && ! -e $ROOT/data) ]]; then
+  STATE=${XDG_STATE_HOME:-${HOME:-}/.local/state}/tidemark
+fi
+[[ ${TIDEMARK_INVENTORY:-} != \~/* ]] || TIDEMARK_INVENTORY=$HOME/${TIDEMARK_INVENTORY:2}
+# The command tidemark as messages suggest it. The command itself sets TIDEMARK_LAUNCHED to the name that was typed.
+printf -v TIDEMARK_PROGRAM %q "${TIDEMARK_LAUNCHED:-$BIN/tidemark}"
+export TIDEMARK_PROGRAM
 
 JDK_HINT="on Debian: apt-get install -y openjdk-17-jdk-headless maven"
 
@@ -16,17 +36,38 @@ die() {
 # Prints the comment block at the head of the script that was started: its help. In an unpacked tarball it is in bin.
 # Some scripts of scripts/dev have a link in scripts; the help names the path that was used.
 usage() {
-  awk -v name="$(basename "$0")" -v folder="$(basename "$(cd "$(dirname "$0")" && pwd)")" '
+  awk -v name="$(basename "$0")" -v folder="$(basename "$(cd "$(dirname "$0")" && pwd)")" \
+    -v launched="${TIDEMARK_LAUNCHED:+$(TIDEMARK_PROGRAM=tidemark command_for "${0##*/}")}" '
     NR > 1 && !/^#/ { exit }
+    launched != "" { gsub("scripts/" name, launched) }
     folder == "scripts" { gsub("scripts/dev/" name, "scripts/" name) }
     NR > 1 { sub(/^# ?/, ""); gsub("scripts/" name, folder "/" name); print }' "$0"
+}
+
+# Prints the words that run the script $1 for this user, who has typed either a script or the command tidemark.
+command_for() {
+  case ${TIDEMARK_LAUNCHED:+$1} in
+    "") printf '%q\n' "$(dirname "$0")/$1" ;;
+    tidemark | tidemark.sh) echo "$TIDEMARK_PROGRAM" ;;
+    metadata-log.sh) echo "$TIDEMARK_PROGRAM metadata" ;;
+    class-archives.sh) echo "$TIDEMARK_PROGRAM cache" ;;
+    *) echo "$TIDEMARK_PROGRAM ${1%.sh}" ;;
+  esac
+}
+
+# Prints the path $1 with the home directory in place of "~/". A path that exists as it is written, below the folder $2,
+# stays: earlier releases have stored data there.
+at_home() { if [[ $1 == \~/* && ! -e ${2:-.}/$1 ]]; then echo "$HOME/${1:2}"; else echo "$1"; fi; }
+
+own_version() {
+  if [[ -e $ROOT/VERSION ]]; then cat "$ROOT/VERSION"; else sed -n 's#^  <version>\(.*\)</version>$#\1#p' "$ROOT/pom.xml"; fi
 }
 
 # Prints the first line of a command: names the cluster with the inventory $1 and the data directory $2.
 cluster_line() { echo "cluster $(basename "$1" .conf) (inventory $1, data $2)"; }
 
 # Prints the default data directory of the cluster with the inventory $1.
-default_data_of() { echo "$ROOT/data/$(basename "$1" .conf)"; }
+default_data_of() { echo "$STATE/data/$(basename "$1" .conf)"; }
 
 # Prints the data directory of the cluster that the options "$@" of cluster.sh name.
 data_named_by() {
@@ -46,14 +87,24 @@ use_operator_of() {
   [[ ! -e $1/security/operator.properties ]] || export TIDEMARK_OPERATOR=${TIDEMARK_OPERATOR:-$1/security/operator.properties}
 }
 
-# Sets JAVA and JAVA_MAJOR. JAVA_HOME takes precedence over the PATH.
+# Sets JAVA and JAVA_MAJOR. The package's own Java takes precedence over JAVA_HOME, and that over the PATH.
 require_java() {
-  if [[ -n ${JAVA_HOME:-} && -x $JAVA_HOME/bin/java ]]; then
+  [[ ${JAVA_HOME:-} != \~/* ]] || JAVA_HOME=$HOME/${JAVA_HOME:2}
+  if [[ -x $ROOT/runtime/bin/java ]]; then
+    JAVA=$ROOT/runtime/bin/java
+  elif [[ -n ${JAVA_HOME:-} && -x $JAVA_HOME/bin/java ]]; then
     JAVA=$JAVA_HOME/bin/java
   else
     JAVA=$(command -v java) || die "cannot find java; Tidemark needs Java 17 or later; $JDK_HINT"
   fi
-  local text
+  local text home
+  # Reading the version from a file saves the start of a JVM.
+  home=$(readlink -f "$JAVA" 2>/dev/null) || true
+  JAVA_RELEASE=${home%/bin/java}/release
+  if [[ -f $JAVA_RELEASE && $(<"$JAVA_RELEASE") =~ JAVA_VERSION=\"([0-9]+) && ${BASH_REMATCH[1]} -ge 17 ]]; then
+    JAVA_MAJOR=${BASH_REMATCH[1]}
+    return
+  fi
   text=$("$JAVA" -version 2>&1) || die "$JAVA does not run; $JDK_HINT"
   JAVA_MAJOR=$(sed -n 's/.*version "\([0-9]*\)[."].*/\1/p;s/.*version "\([0-9]*\)".*/\1/p' <<<"$text" | head -n 1)
   [[ -n $JAVA_MAJOR && $JAVA_MAJOR -ge 17 ]] \
@@ -96,6 +147,8 @@ require_class_path() {
   # The folders of the tarball that scripts/dist.sh creates.
   if [[ ! -e $ROOT/pom.xml && -d $ROOT/lib ]]; then
     CLASS_PATH=$ROOT/lib/'*'
+    # An archive fits one order of the jars, and "*" has that of the file system, which differs between copies of an image.
+    [[ ! -d $ROOT/runtime ]] || CLASS_PATH=$(LC_ALL=C && jars=("$ROOT"/lib/*.jar) && IFS=: && echo "${jars[*]}")
     CLASS_ARCHIVES=$ROOT/archives
     return
   fi
@@ -108,32 +161,102 @@ require_class_path() {
   done
 }
 
+# Prints the file for the recorded classes of the role $1. Java 25 can accept its kind of file for jars that have changed,
+# so that name has a digest of the jars and of Java. A package's files all have one time, and lib/digest tells them apart.
+archive_of() {
+  local digest
+  if [[ $JAVA_MAJOR -lt 25 ]]; then
+    echo "$CLASS_ARCHIVES/$1.jsa"
+    return
+  fi
+  digest=$({
+    LC_ALL=C
+    cat "$JAVA_RELEASE" "$ROOT/lib/digest" || true
+    cd -P "$CLASS_ARCHIVES" && pwd && stat -L -c '%n %s %Y' ./*.jar lib/*.jar ../lib/*.jar || true
+  } 2>/dev/null | cksum)
+  echo "$CLASS_ARCHIVES/$1-${digest%% *}.aot"
+}
+
 # Sets ARCHIVE_OPTIONS to the options that map the classes of the role $1 into memory. Each role has its own archive,
 # because all of an archive becomes resident. Java silently ignores an archive that does not fit this Java or these
-# jars.
+# jars. The options that keep newer Java from warning about the libraries are among them: they must be those of the
+# recording.
 archive_options() {
-  local archive=${CLASS_ARCHIVES:-}/$1.jsa
+  local archive
   ARCHIVE_OPTIONS=()
-  if [[ -n ${CLASS_ARCHIVES:-} && -s $archive ]]; then
-    ARCHIVE_OPTIONS=("-XX:SharedArchiveFile=$archive" -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off)
+  [[ $JAVA_MAJOR -lt 22 ]] || ARCHIVE_OPTIONS+=(--enable-native-access=ALL-UNNAMED)
+  [[ $JAVA_MAJOR -lt 23 ]] || ARCHIVE_OPTIONS+=(--sun-misc-unsafe-memory-access=allow)
+  [[ -n ${CLASS_ARCHIVES:-} ]] && archive=$(archive_of "$1") && [[ -s $archive ]] || return 0
+  if [[ $archive == *.jsa ]]; then
+    ARCHIVE_OPTIONS+=("-XX:SharedArchiveFile=$archive" -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off)
+  elif [[ "${KAFKA_OPTIONS[*]} ${TIDEMARK_JVM_OPTS:-}" != *-X*[Ss]hare[d:]* ]]; then
+    # Beside an option for the older archives, Java would not start.
+    ARCHIVE_OPTIONS+=("-XX:AOTCache=$archive" '-Xlog:aot*=off' '-Xlog:cds*=off')
   fi
+}
+
+# Sets CLIENT_OPTIONS for the commands of io.tidemark.cli, which report failures themselves and have no log.
+client_options() {
+  archive_options cli
+  CLIENT_OPTIONS=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "${ARCHIVE_OPTIONS[@]}"
+    -Dslf4j.internal.verbosity=WARN -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider)
+}
+
+# Sets KAFKA_PROPERTIES to the system properties in KAFKA_OPTS, with which clients find their JAAS and Kerberos files.
+kafka_properties() {
+  local word
+  KAFKA_PROPERTIES=()
+  for word in ${KAFKA_OPTS:-}; do
+    [[ $word != -D* || $word == -Dcom.sun.management.* || $word == -Dlog4j* ]] || KAFKA_PROPERTIES+=("$word")
+  done
+}
+
+# The options that Kafka's variables ask for; kafka-variables.sh fills it. Those of Tidemark's variables follow and win.
+KAFKA_OPTIONS=()
+SETS_HEAP='-(Xmx|Xms|XX:MaxHeapSize=|XX:MaxRAM)'
+SETS_COLLECTOR='-XX:\+Use(Serial|Parallel|G1|Z|Shenandoah)GC'
+
+# Prints the heap options that Tidemark's own variables have for the role $1.
+own_heap_of() {
+  local variable=TIDEMARK_${1^^}_HEAP_OPTS
+  echo "${TIDEMARK_HEAP_OPTS:-${!variable:-}}"
+}
+
+# Succeeds if the options $1 limit the heap to 1 GiB or less.
+is_small_heap() {
+  local -A shift_of=([b]=0 [k]=10 [m]=20 [g]=30 [t]=40)
+  [[ ${1,,} =~ .*-(xmx|xx:maxheapsize=)([0-9]+)([kmgt]?) ]] \
+    && ((10#${BASH_REMATCH[2]} << ${shift_of[${BASH_REMATCH[3]:-b}]} <= 1 << 30))
 }
 
 # Sets MEMORY_OPTIONS for a node of the role $1: heap, garbage collector and compiler.
 memory_options() {
-  local heap=${TIDEMARK_BROKER_HEAP_OPTS:--Xmx512m} word
-  [[ $1 != controller ]] || heap=${TIDEMARK_CONTROLLER_HEAP_OPTS:--Xmx256m}
-  # A small young generation stays in the cache: its collections take one or two milliseconds, instead of a hundred with
-  # the default of a third of the heap. A controller is never busy enough to profit from the optimizing compiler; a
-  # broker pays its cost once (docs/internals/benchmarks.md says when to turn it off).
-  MEMORY_OPTIONS=(-XX:+UseSerialGC -Xmn32m)
-  [[ $1 != controller ]] || MEMORY_OPTIONS=(-XX:+UseSerialGC -Xmn8m -XX:TieredStopAtLevel=1)
-  for word in ${TIDEMARK_HEAP_OPTS:-$heap}; do
+  local heap standard=-Xmx512m young=-Xmn32m given word
+  [[ $1 != controller ]] || standard=-Xmx256m young=-Xmn8m
+  heap=$(own_heap_of "$1")
+  [[ -n $heap || ${KAFKA_OPTIONS[*]} =~ $SETS_HEAP ]] || heap=$standard
+  given="${KAFKA_OPTIONS[*]} $heap ${TIDEMARK_JVM_OPTS:-}"
+  if [[ $given =~ .*$SETS_COLLECTOR && ${BASH_REMATCH[1]} != Serial ]]; then
+    MEMORY_OPTIONS=()
+  elif [[ $given == *-XX:+UseSerialGC* ]] || is_small_heap "$given"; then
+    # A small young generation stays in the cache: its collections take one or two milliseconds, instead of a hundred
+    # with the default of a third of the heap.
+    MEMORY_OPTIONS=(-XX:+UseSerialGC "$young")
+  else
+    # A full collection of a large heap by one thread would outlast the broker's session.
+    MEMORY_OPTIONS=(-XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35
+      -XX:+ExplicitGCInvokesConcurrent)
+  fi
+  # A controller is never busy enough to profit from the optimizing compiler; a broker pays its cost once
+  # (docs/internals/benchmarks.md says when to turn it off).
+  [[ $1 != controller ]] || MEMORY_OPTIONS+=(-XX:TieredStopAtLevel=1)
+  MEMORY_OPTIONS+=("${KAFKA_OPTIONS[@]}")
+  for word in $heap; do
     MEMORY_OPTIONS+=("$word")
   done
 }
 
-# Sets JVM_OPTIONS for a node of the role $1 that logs to the directory $2.
+# Sets JVM_OPTIONS for a node of the role $1 that logs to the directory $2. The option $3 names another log configuration.
 jvm_options() {
   memory_options "$1"
   JVM_OPTIONS=("${MEMORY_OPTIONS[@]}")
@@ -149,12 +272,9 @@ jvm_options() {
   JVM_OPTIONS+=(-Dio.netty.jfr.enabled=false)
   # After an OutOfMemoryError some threads may be dead, so the node must end completely.
   JVM_OPTIONS+=(-XX:+ExitOnOutOfMemoryError)
-  if [[ $JAVA_MAJOR -ge 22 ]]; then
-    JVM_OPTIONS+=(--enable-native-access=ALL-UNNAMED)
-  fi
   archive_options "$1"
   JVM_OPTIONS+=("${ARCHIVE_OPTIONS[@]}")
-  JVM_OPTIONS+=("-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" "-Dtidemark.log.dir=$2")
+  JVM_OPTIONS+=("${3:--Dlog4j2.configurationFile=$ROOT/config/log4j2.xml}" "-Dtidemark.log.dir=$2")
 }
 
 # The file that keeps 32 MB of a node's disk for its next start (docs/operating/storage.md).

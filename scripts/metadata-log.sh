@@ -56,7 +56,7 @@ command=
 arguments=()
 help=no
 # How this script was called, with the options that name the log. Examples and hints repeat it.
-called=$0
+called=$(command_for metadata-log.sh)
 while [[ $# -gt 0 ]]; do
   case $1 in
     --inventory=* | --data=* | --node=* | --dir=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
@@ -77,7 +77,7 @@ while [[ $# -gt 0 ]]; do
       elif [[ $1 == help ]]; then
         help=yes
       elif [[ $1 == -* ]]; then
-        misused "unknown option $1 ($0 --help lists all)"
+        misused "unknown option $1 ($(command_for metadata-log.sh) --help lists all)"
       else
         command=$1
       fi
@@ -91,7 +91,7 @@ if [[ -z $command ]]; then
   exit 2
 fi
 if [[ " ${COMMANDS[*]} " != *" $command "* ]]; then
-  misused "unknown command $command$(did_you_mean "$command" "${COMMANDS[@]}") ($0 --help lists all)"
+  misused "unknown command $command$(did_you_mean "$command" "${COMMANDS[@]}") ($(command_for metadata-log.sh) --help lists all)"
 fi
 
 of_cluster() { "$(dirname "$0")/cluster.sh" "${cluster[@]}" "$@"; }
@@ -151,7 +151,6 @@ require_java
 require_class_path
 read -r -a options <<<"${TIDEMARK_TOOL_HEAP_OPTS:--Xmx1g}"
 options+=(-XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml")
-[[ $JAVA_MAJOR -lt 22 ]] || options+=(--enable-native-access=ALL-UNNAMED)
 archive_options controller
 options+=("${ARCHIVE_OPTIONS[@]}")
 [[ ! -t 1 ]] || options+=(-Dtidemark.terminal.out=true)

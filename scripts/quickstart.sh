@@ -19,7 +19,6 @@ source "$(dirname "$0")/lib.sh"
 keep=no
 rate=500
 inventory=${TIDEMARK_INVENTORY:-$ROOT/config/local-3x3.conf}
-here=$(dirname "$0")
 of_cluster=
 report=()
 while [[ $# -gt 0 ]]; do
@@ -37,14 +36,14 @@ if [[ $keep == yes ]]; then
   data=$(default_data_of "$inventory")
   # Commands that look for a cluster leave logs even if there is none.
   [[ -z $(find "$data" -mindepth 1 -maxdepth 1 ! -name logs -print -quit 2>/dev/null) ]] \
-    || die "$data already holds a cluster: $here/cluster.sh$of_cluster up starts it; for a new one, stop it (down)" \
+    || die "$data already holds a cluster: $(command_for cluster.sh)$of_cluster up starts it; for a new one, stop it (down)" \
       "and remove that folder"
 fi
 require_java
 require_class_path
-"$ROOT/scripts/kafka.sh" --fetch
+"$BIN/kafka.sh" --fetch
 [[ $keep == yes ]] || data=$(mktemp -d "${TMPDIR:-/tmp}/tidemark-quickstart.XXXXXX")
-cluster=("$ROOT/scripts/cluster.sh" --inventory "$inventory" --data "$data")
+cluster=("$BIN/cluster.sh" --inventory "$inventory" --data "$data")
 topic=quickstart
 up=no
 
@@ -81,7 +80,7 @@ up=yes
 bootstrap=$("${cluster[@]}" bootstrap)
 
 echo "== a topic with 3 replicas, min.insync.replicas 2"
-"$ROOT/scripts/kafka.sh" topics --bootstrap-server "$bootstrap" --create --topic "$topic" \
+"$BIN/kafka.sh" topics --bootstrap-server "$bootstrap" --create --topic "$topic" \
   --partitions 1 --replication-factor 3 --config min.insync.replicas=2
 
 echo "== write, kill the leader, read back, restart"
@@ -92,21 +91,20 @@ jvm_options broker "$data/logs/quickstart"
 echo "== done in $((SECONDS - started)) s"
 
 if [[ $keep == yes && $status -eq 0 ]]; then
-  here=$(printf %q "$here")
   cat <<END
 
 The cluster is still running. To use it:
-  $here/kafka.sh topics --bootstrap-server $bootstrap --describe
-  $here/kafka.sh console-consumer --bootstrap-server $bootstrap --topic $topic --partition 0 --offset earliest \\
+  $(command_for kafka.sh) topics --bootstrap-server $bootstrap --describe
+  $(command_for kafka.sh) console-consumer --bootstrap-server $bootstrap --topic $topic --partition 0 --offset earliest \\
       --max-messages 5 --formatter-property print.offset=true
-  $here/kafka.sh producer-perf-test --bootstrap-server $bootstrap --topic $topic --num-records 100000 \\
+  $(command_for kafka.sh) producer-perf-test --bootstrap-server $bootstrap --topic $topic --num-records 100000 \\
       --record-size 1000 --throughput -1 --command-property acks=all
-  $here/metadata-log.sh$of_cluster why $topic 0
-  $here/cluster.sh$of_cluster status
-  $here/cluster.sh$of_cluster kill 1
-  $here/cluster.sh$of_cluster start 1      # also pause 1, resume 1, logs 1
+  $(command_for metadata-log.sh)$of_cluster why $topic 0
+  $(command_for cluster.sh)$of_cluster status
+  $(command_for cluster.sh)$of_cluster kill 1
+  $(command_for cluster.sh)$of_cluster start 1      # also pause 1, resume 1, logs 1
 To end it:
-  $here/cluster.sh$of_cluster down && rm -r $(printf %q "$data")
+  $(command_for cluster.sh)$of_cluster down && rm -r $(printf %q "$data")
 END
 fi
 exit "$status"

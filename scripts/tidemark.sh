@@ -5,6 +5,7 @@
 #        scripts/tidemark.sh random-uuid
 #        scripts/tidemark.sh format -t CLUSTER_ID -c FILE [OPTIONS]
 #        scripts/tidemark.sh start [-daemon] FILE [--override KEY=VALUE ...]
+#        scripts/tidemark.sh start --from-env
 #
 # standalone formats a directory if it does not exist and starts a node with both roles in it (default data/standalone).
 #   Clients connect to 127.0.0.1:P (default 9092); the controller uses port P+1, health and metrics port P+1000
@@ -14,35 +15,72 @@
 # random-uuid, format and start take the place of Kafka's kafka-storage.sh and kafka-server-start.sh, and take their
 #   options and node files (docs/kafka/migration.md). "format --help" explains its options. The node's own log is in LOG_DIR.
 #
+# start --from-env takes the node's settings from the variables of Kafka's image, formats a blank directory, and logs to
+#   the standard output (docs/operating/containers.md).
+#
 # A node stays in the foreground, but for -daemon; Ctrl-C or SIGTERM stops it.
 #
 # Environment: JAVA_HOME, LOG_DIR (default logs, in the installation), TIDEMARK_HEAP_OPTS (default -Xmx512m),
-# TIDEMARK_JVM_OPTS, TIDEMARK_CLASSPATH.
+# TIDEMARK_JVM_OPTS, TIDEMARK_CLASSPATH, TIDEMARK_TMP (default LOG_DIR/tmp), and the variables of Kafka's scripts, such as
+# KAFKA_HEAP_OPTS, KAFKA_OPTS and JMX_PORT (docs/kafka/migration.md#variables).
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=commands.sh
 source "$(dirname "$0")/commands.sh"
+# shellcheck source-path=SCRIPTDIR source=kafka-variables.sh
+source "$(dirname "$0")/kafka-variables.sh"
+
+LOG_OPTION=
 
 format() {
-  "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.node.FormatMain "$@"
+  archive_options broker
+  "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "${ARCHIVE_OPTIONS[@]}" -cp "$CLASS_PATH${CLASSPATH:+:$CLASSPATH}" \
+    io.tidemark.node.FormatMain "$@"
 }
 
-# Runs the class $1 with the file $2 in place of this script. Its role is $3, its log goes to $4, what it unpacks to $5.
-run_node() {
-  jvm_options "$3" "$4"
-  node_java "$5"
-  exec "${NODE_JAVA[@]}" "${JVM_OPTIONS[@]}" -cp "$CLASS_PATH" "$1" "$2"
+# Sets NODE to the command that runs a class of a node. Its role is $1, its log goes to $2, what it unpacks to $3.
+node_command() {
+  read_kafka_variables "$1" "$2"
+  jvm_options "$1" "$2" "$LOG_OPTION"
+  node_java "$3"
+  NODE=("${NODE_JAVA[@]}" "${JVM_OPTIONS[@]}" -cp "$CLASS_PATH")
+}
+
+# Prints the role of the node with the file $1, only for the memory that its process gets.
+role_in() {
+  if LC_ALL=C grep -qsE '^[^[:alnum:]#!]*process\.roles[[:space:]=:]+controller[[:space:]]*$' "$1"; then
+    echo controller
+  else
+    echo broker
+  fi
+}
+
+start_from_env() {
+  local logs=${LOG_DIR:-$STATE/logs} role
+  role=${KAFKA_PROCESS_ROLES:-$(role_in /mnt/shared/config/server.properties)}
+  [[ $role == controller ]] || role=broker
+  require_java
+  require_class_path
+  # Only this node uses the folder, and a killed one has left its native libraries there.
+  rm -rf "$logs/tmp/from-env"
+  mkdir -p "$logs/tmp/from-env"
+  LOG_OPTION=-Dlog4j2.configurationFile=$ROOT/config/log4j2-console.xml
+  [[ ! -e /mnt/shared/config/log4j.properties ]] || LOG_OPTION=-Dlog4j.configuration=file:/mnt/shared/config/log4j.properties
+  [[ ! -e /mnt/shared/config/log4j2.yaml ]] || LOG_OPTION=-Dlog4j2.configurationFile=/mnt/shared/config/log4j2.yaml
+  node_command "$role" "$logs" "$logs/tmp/from-env"
+  exec "${NODE[@]}" io.tidemark.broker.app.ContainerMain "$ROOT/config/standalone.properties" \
+    "$logs/node.properties"
 }
 
 standalone() {
-  local data=$ROOT/data/standalone port=9092 config=$ROOT/config/standalone.properties taken properties node
+  local data=$STATE/data/standalone port=9092 config=$ROOT/config/standalone.properties taken
   while [[ $# -gt 0 ]]; do
     case $1 in
       -h | --help) usage; exit 0 ;;
-      --data) [[ $# -ge 2 ]] || die "$1 needs a value"; data=$2; shift 2 ;;
+      --data) [[ $# -ge 2 ]] || die "$1 needs a value"; data=$(at_home "$2"); shift 2 ;;
       --port) [[ $# -ge 2 ]] || die "$1 needs a value"; port=$2; shift 2 ;;
-      --config) [[ $# -ge 2 ]] || die "$1 needs a value"; config=$2; shift 2 ;;
+      --config) [[ $# -ge 2 ]] || die "$1 needs a value"; config=$(at_home "$2"); shift 2 ;;
       *) die "unknown argument $1 (--help explains)" ;;
     esac
   done
@@ -57,30 +95,17 @@ standalone() {
   done
   make_room "$data/node" "$data/tmp"
   data=$(cd "$data" && pwd)
-  properties=$data/node.properties
-  node=$(sed -n 's/^node\.id=//p' "$config")
-  {
-    grep -v -E '^(log\.dirs?|metadata\.log\.dir|listeners|advertised\.listeners|controller\.quorum\.voters)=' "$config" \
-      || true
-    echo "log.dirs=$data/node"
-    echo "listeners=PLAINTEXT://127.0.0.1:$port"
-    echo "controller.quorum.voters=${node:-1}@127.0.0.1:$((port + 1))"
-  } >"$properties.tmp"
-  mv "$properties.tmp" "$properties"
-  if [[ ! -e $data/node/meta.properties ]]; then
-    # A directory that was there and is gone is lost data, not a new node.
-    [[ ! -e $data/formatted ]] || die "$data/node has lost its meta.properties; to start with no data, remove $data"
-    format format --config "$properties" --cluster-id "$(format random-uuid)"
-  fi
-  touch "$data/formatted"
-  run_node io.tidemark.broker.app.StandaloneMain "$properties" broker "$data/logs" "$data/tmp"
+  node_command broker "$data/logs" "$data/tmp"
+  exec "${NODE[@]}" io.tidemark.broker.app.DevelopmentMain "$config" "$port" "$data/node.properties"
 }
 
 start() {
-  local daemon=no file='' overrides=() logs=${LOG_DIR:-$ROOT/logs} role=broker
+  local daemon=no file='' overrides=() logs=${LOG_DIR:-$STATE/logs}
+  [[ $* != --from-env ]] || start_from_env
   while [[ $# -gt 0 ]]; do
     case $1 in
       -h | --help) usage; exit 0 ;;
+      --from-env) die "--from-env takes no other argument; set KAFKA_A_B for a key a.b" ;;
       -daemon) daemon=yes; shift ;;
       --override)
         [[ ${2:-} == *=* ]] || die "--override needs KEY=VALUE"
@@ -88,7 +113,7 @@ start() {
         shift 2
         ;;
       -*) die "unknown argument $1 (--help explains)" ;;
-      *) [[ -z $file ]] || die "a node has one file, and $file was given before $1"; file=$1; shift ;;
+      *) [[ -z $file ]] || die "a node has one file, and $file was given before $1"; file=$(at_home "$1"); shift ;;
     esac
   done
   [[ -n $file ]] || die "start needs the node's file (--help explains)"
@@ -103,15 +128,14 @@ start() {
     (umask 077 && { cat "$file"; printf '\n'; printf '%s\n' "${overrides[@]}"; } >"$logs/tmp/node-$$.properties")
     file=$logs/tmp/node-$$.properties
   fi
-  # Only for the memory that the process gets.
-  ! grep -qE '^[[:space:]]*process\.roles[[:space:]]*[=:][[:space:]]*controller[[:space:]]*$' "$file" || role=controller
-  mkdir -p "$logs/tmp"
+  mkdir -p "${TIDEMARK_TMP:-$logs/tmp}"
+  node_command "$(role_in "$file")" "$logs" "${TIDEMARK_TMP:-$logs/tmp}"
   if [[ $daemon == yes ]]; then
-    run_node io.tidemark.broker.app.NodeMain "$file" "$role" "$logs" "$logs/tmp" >"$logs/stdout.log" 2>&1 </dev/null &
+    "${NODE[@]}" io.tidemark.broker.app.NodeMain "$file" >"$logs/stdout.log" 2>&1 </dev/null &
     echo "started process $!; its output is in $logs/stdout.log"
     return
   fi
-  run_node io.tidemark.broker.app.NodeMain "$file" "$role" "$logs" "$logs/tmp"
+  exec "${NODE[@]}" io.tidemark.broker.app.NodeMain "$file"
 }
 
 command=${1:-}

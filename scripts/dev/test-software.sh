@@ -11,7 +11,7 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs java-3 hosts sshd slow-disks small-disks faketime
-  browser prometheus sslscan)
+  browser prometheus sslscan containers shells)
 KAFKAJS_VERSION=2.2.4
 JAVA_3_VERSION=3.9.1
 # Not below target: "mvn clean" must not remove it.
@@ -72,6 +72,11 @@ check() {
     browser) has_browser || return $MISSING ;;
     prometheus) command -v prometheus >/dev/null || return $MISSING ;;
     sslscan) command -v sslscan >/dev/null || return $MISSING ;;
+    containers)
+      command -v debootstrap >/dev/null && command -v ip >/dev/null || return $MISSING
+      unshare --mount --net --pid --fork --mount-proc true 2>/dev/null || return $NOT_ALLOWED
+      ;;
+    shells) command -v zsh >/dev/null && command -v fish >/dev/null || return $MISSING ;;
     *) die "unknown name $1; choose from ${NAMES[*]}" ;;
   esac
 }
@@ -115,6 +120,8 @@ install_all() {
   has_fusepy || packages+=(python3-fusepy)
   has_faketime || packages+=(libfaketime)
   check sslscan || packages+=(sslscan)
+  command -v debootstrap >/dev/null || packages+=(debootstrap)
+  check shells || packages+=(zsh fish)
   has_browser || packages+=(chromium)
   if [[ ${#packages[@]} -gt 0 ]]; then
     need_apt "${packages[@]}"

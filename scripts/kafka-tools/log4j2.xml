@@ -7,7 +7,7 @@
     </Console>
   </Appenders>
   <Loggers>
-    <Root level="warn">
+    <Root level="${env:KAFKA_TOOLS_LOG4J_LOGLEVEL:-warn}">
       <AppenderRef ref="stderr"/>
     </Root>
   </Loggers>

@@ -48,8 +48,9 @@ class ArchitectureTest {
     private static final ImportOption NO_TESTS =
             location -> new ImportOption.DoNotIncludeTests().includes(location) && !location.contains("-tests.jar");
 
-    private static final JavaClasses MAIN =
-            new ClassFileImporter().withImportOption(NO_TESTS).importPackages("io.tidemark.broker", TOOLS, DRILL);
+    private static final JavaClasses MAIN = new ClassFileImporter()
+            .withImportOption(NO_TESTS)
+            .importPackages("io.tidemark.broker", TOOLS, DRILL, ALL + "cli", ALL + "junit");
 
     /** Leaves out the name under which the first release started {@code FormatMain}. */
     private static final JavaClasses SHARED = new ClassFileImporter()
@@ -308,6 +309,21 @@ class ArchitectureTest {
     @Test
     void onlyTheSingleProcessNodeUsesTheQuorumModule() {
         onlyIn("io.tidemark.quorum..", BROKER + "app..").check(MAIN);
+    }
+
+    @Test
+    void commandIsOnlyAClientAndTheTestLibraryNeedsOnlyJunit() {
+        usesBelow(ALL, "cli", "config", "model", "node", "tls").check(MAIN);
+        onlyIn(ALL + "cli..", ALL + "cli..").check(MAIN);
+        onlyIn(ALL + "junit..", ALL + "junit..").check(MAIN);
+        onlyIn("org.junit..", ALL + "junit").check(MAIN);
+        classes()
+                .that()
+                .resideInAPackage(ALL + "junit")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(ALL + "junit", "java..", "org.junit..", "org.opentest4j")
+                .check(MAIN);
     }
 
     @Test

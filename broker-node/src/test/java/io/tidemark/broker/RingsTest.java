@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -116,7 +117,7 @@ class RingsTest {
     void everyTestClassIsInOneRing() {
         Map<String, Set<Set<String>>> rings = new HashMap<>();
         for (JavaClass type : ALL) {
-            if (isTest(type)) {
+            if (isTest(type) && !Modifier.isAbstract(type.reflect().getModifiers())) {
                 rings.put(type.getName(), rings(type.reflect()));
             }
         }

@@ -28,6 +28,10 @@ public enum TestSoftware {
     /** Small disks in memory, which can be filled quickly. */
     SMALL_DISKS("small-disks"),
     FAKETIME("faketime"),
+    /** debootstrap, and namespaces for mounts, networks and processes. */
+    CONTAINERS("containers"),
+    /** zsh and fish. */
+    SHELLS("shells"),
     BROWSER("browser"),
     PROMETHEUS("prometheus");
 

@@ -31,6 +31,10 @@ class UserPagesTest {
     /** Class names of one word are left out, because they are ordinary words too. */
     private static final Pattern CAMEL_CASE = Pattern.compile("\\b([A-Z][a-z]+){2,}\\b");
 
+    /** The library for tests, and its example. */
+    private static final String OF_APPLICATIONS =
+            "io\\.tidemark\\.junit\\b|TidemarkCluster\\b|KafkaError\\b|BillingTest\\b";
+
     private static final Set<String> CLASSES = internalClasses();
 
     static List<String> pages() {
@@ -63,7 +67,7 @@ class UserPagesTest {
     @ParameterizedTest
     @MethodSource("pages")
     void pageNamesNoRuleTestOrClass(String page) {
-        String text = Tree.read(TREE.root().resolve(page));
+        String text = Tree.read(TREE.root().resolve(page)).replaceAll(OF_APPLICATIONS, "");
         assertThat(Stream.concat(
                         found(RULE_OR_TEST, text), found(CAMEL_CASE, text).filter(CLASSES::contains)))
                 .as(page)

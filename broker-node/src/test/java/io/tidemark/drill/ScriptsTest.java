@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests what all scripts have in common: they print help, and refuse unknown arguments with one line and a failing exit
@@ -64,6 +65,43 @@ class ScriptsTest {
                 "up"));
         assertThat(result.status).isEqualTo(1);
         assertThat(result.err).contains("bad.conf, line 3").hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r", " \t# Jürgen's é\n", "\n\n# é\r\n"})
+    void inventoryIsReadHoweverItWasSaved(String lineEnd, @TempDir Path directory) throws Exception {
+        String text = String.join(
+                lineEnd,
+                "ï»¿1 broker 127.0.0.1 19092 ~/b#1",
+                "set all broker.rack=\"a # b\"",
+                "2 broker 127.0.0.1 19093 c broker.rack=r",
+                "");
+        Path inventory = Files.writeString(directory.resolve("saved.conf"), text, StandardCharsets.ISO_8859_1);
+        String script = "for c in nodes 'directory 1'; do ../scripts/cluster.sh --data \"$HOME\" $c; done";
+        Result result = run(
+                List.of("-c", script),
+                Map.of(
+                        "HOME",
+                        directory.toString(),
+                        "TIDEMARK_INVENTORY",
+                        "~/" + inventory.getFileName(),
+                        "LC_ALL",
+                        "C.UTF-8"));
+        assertThat(result.out.lines())
+                .as(result.err)
+                .containsExactly(
+                        "1 broker 127.0.0.1 stopped \"a # b\"", "2 broker 127.0.0.1 stopped r", directory + "/b#1");
+    }
+
+    /** The releases took "~" for the name of a folder. */
+    @Test
+    void dataBelowAFolderNamedLikeHomeStaysWhereItIs(@TempDir Path directory) throws Exception {
+        String script =
+                "source ../scripts/lib.sh; source ../scripts/hosts.sh; cd; both() { at_home '~/d'; sh -c \"echo $(far '~/d')\"; }; both; mkdir -p ./~/d; both";
+        assertThat(run(List.of("-c", script), Map.of("HOME", directory.toString()))
+                        .out
+                        .lines())
+                .containsExactly(directory + "/d", "./d", "~/d", "./~/d");
     }
 
     /** The version that was just deployed has the oldest folder here, because it may have been installed before. */

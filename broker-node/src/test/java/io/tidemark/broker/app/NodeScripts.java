@@ -16,10 +16,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.awaitility.Awaitility;
 
-/** Runs nodes from the files in the resources of this package, with tidemark.sh. */
+/** Runs nodes from the files in the resources of this package, with the command tidemark. */
 final class NodeScripts implements AutoCloseable {
     private static final String SCRIPT =
-            Path.of("..", "scripts", "tidemark.sh").toAbsolutePath().normalize().toString();
+            Path.of("..", "scripts", "tidemark").toAbsolutePath().normalize().toString();
 
     private final Path folder;
     private final List<Integer> ports;
@@ -41,6 +41,11 @@ final class NodeScripts implements AutoCloseable {
         try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream(name + ".properties"), name)) {
             text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
+        return file(name, text);
+    }
+
+    Path file(String name, String template) throws IOException {
+        String text = template;
         for (int i = 0; i < ports.size(); i++) {
             text = text.replace("PORT-" + i, ports.get(i).toString());
         }
@@ -49,7 +54,7 @@ final class NodeScripts implements AutoCloseable {
                 text.replace("DIRECTORY", folder.resolve(name).toString()));
     }
 
-    /** Runs tidemark.sh until it ends. */
+    /** Runs the command until it ends. */
     Run run(Map<String, String> environment, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(SCRIPT));
         command.addAll(List.of(arguments));

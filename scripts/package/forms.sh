@@ -1,0 +1,104 @@
+# Turns the installation in the folder "$top" into the forms of the package; to be sourced by dist.sh.
+# shellcheck shell=bash disable=SC2154
+
+PARTS=$ROOT/scripts/package
+
+# Log4j needs java.desktop. Before Java 22, TLS needs jdk.crypto.ec.
+MODULES=(java.{base,desktop,instrument,logging,management,naming,net.http,security.jgss,security.sasl,sql,xml}
+  jdk.{crypto.ec,httpserver,jcmd,jfr,management,management.agent,naming.dns,net,security.auth,security.jgss,unsupported})
+
+# What Kafka's tools need besides the jars of a node.
+TOOL_JARS=(kafka-tools kafka-tools-api kafka-share-coordinator argparse4j commons-validator jackson-dataformat-csv
+  jackson-datatype-jdk8)
+
+deb_architecture() { if [[ $runtime == yes ]]; then dpkg --print-architecture; else echo all; fi; }
+
+package_name() {
+  case $form-$runtime in
+    junit-*) echo "tidemark-junit-$version.jar" ;;
+    deb-*) echo "tidemark_${version//-/\~}_$(deb_architecture).deb" ;;
+    *-yes) echo "tidemark-$version-$(uname -s | tr '[:upper:]' '[:lower:]')-$(uname -m).tar.gz" ;;
+    *) echo "tidemark-$version.tar.gz" ;;
+  esac
+}
+
+add_kafka_tools() {
+  local tools=$ROOT/scripts/kafka-tools name
+  fetch_libraries "$tools" "Kafka's tools"
+  mkdir "$top/bin/kafka-tools" "$top/lib/kafka-tools"
+  cp "$tools/log4j2.xml" "$top/bin/kafka-tools/"
+  for name in "${TOOL_JARS[@]}"; do
+    cp "$tools/target/lib/$name"-[0-9]*.jar "$top/lib/kafka-tools/"
+  done
+}
+
+newest_jdk() {
+  local home
+  for home in "${JAVA_RELEASE%/*}" /usr/lib/jvm/*; do
+    [[ ! -x $home/bin/jlink ]] || echo "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$home/release") $home"
+  done | sort -V | tail -n 1 | cut -d ' ' -f 2-
+}
+
+add_runtime() {
+  local from=${jdk:-$(newest_jdk)}
+  [[ -n $from ]] || die "--runtime needs a JDK with jlink; name one with --jdk"
+  echo "linking a runtime from $from" >&2
+  "$from/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$(IFS=, && echo "${MODULES[*]}")" --no-header-files \
+    --no-man-pages --output "$top/runtime" >&2
+  "$top/runtime/bin/java" -Xshare:dump >/dev/null
+  echo "removing the native libraries of other platforms" >&2
+  rm -f "$top"/lib/{annotations,error_prone_annotations,j2objc-annotations,jspecify,jsr305,listenablefuture}-[0-9]*.jar
+  "$from/bin/java" -XX:TieredStopAtLevel=1 "$PARTS/OnePlatform.java" "$top"/lib/*.jar
+  cp -p "$PARTS/image.sh" "$top/bin/"
+  echo "compressing" >&2
+}
+
+pack_deb() {
+  local tree=$work/deb java=', default-jre-headless (>= 2:1.17) | java17-runtime-headless' level=1
+  [[ $runtime == no ]] || java='' level=6
+  umask 022
+  mkdir -p "$tree"/{DEBIAN,etc/{default,tidemark},lib/systemd/system,usr/{bin,lib}} \
+    "$tree"/usr/share/{doc/tidemark,bash-completion/completions,zsh/vendor-completions,fish/vendor_completions.d}
+  "$top/bin/tidemark" completion bash >"$tree/usr/share/bash-completion/completions/tidemark"
+  "$top/bin/tidemark" completion zsh >"$tree/usr/share/zsh/vendor-completions/_tidemark"
+  "$top/bin/tidemark" completion fish >"$tree/usr/share/fish/vendor_completions.d/tidemark.fish"
+  cat "$top/NOTICE" "$top/LICENSE" >"$tree/usr/share/doc/tidemark/copyright"
+  mv "$top" "$tree/usr/lib/tidemark"
+  ln -s ../lib/tidemark/bin/tidemark "$tree/usr/bin/tidemark"
+  ln -s ../../../lib/tidemark/docs "$tree/usr/share/doc/tidemark/docs"
+  install -m 644 "$PARTS/deb/node.properties" "$tree/etc/tidemark/"
+  install -m 644 "$PARTS/deb/default" "$tree/etc/default/tidemark"
+  install -m 644 "$PARTS/deb/tidemark.service" "$tree/lib/systemd/system/"
+  install -m 755 "$PARTS"/deb/{postinst,prerm,postrm} "$tree/DEBIAN/"
+  printf '%s\n' /etc/default/tidemark /etc/tidemark/node.properties >"$tree/DEBIAN/conffiles"
+  cat >"$tree/DEBIAN/control" <<CONTROL
+Package: tidemark
+Version: ${version//-/\~}
+Architecture: $(deb_architecture)
+Maintainer: Tidemark
+Installed-Size: $(du -sk "$tree" | cut -f 1)
+Depends: bash (>= 4.1), passwd, libc6, libstdc++6, zlib1g$java
+Section: net
+Priority: optional
+Description: replicated log that speaks the Kafka protocol
+ Brokers, controllers, the command tidemark, Kafka's tools and failover drills.
+CONTROL
+  dpkg-deb --root-owner-group -Zgzip "-z$level" --build "$tree" "$work/package.deb" >/dev/null
+  mv "$work/package.deb" "$out"
+}
+
+# The jar has the classes of io.tidemark.junit, and the jars of a node as resources.
+pack_junit() {
+  local tree=$work/junit jar=${JAVA_RELEASE%/*}/bin/jar junit
+  mkdir -p "$tree/META-INF/services"
+  mv "$top/lib" "$tree/META-INF/tidemark"
+  (cd "$tree" && "$jar" --extract --file META-INF/tidemark/*broker-node*.jar io/tidemark/junit)
+  rm -r "$tree/io/tidemark/junit/server"
+  (cd "$tree/META-INF/tidemark" && cksum -- *.jar >jars.txt)
+  cp "$top/LICENSE" "$top/NOTICE" "$tree/META-INF/"
+  echo io.tidemark.junit.EarlyStart >"$tree/META-INF/services/org.junit.platform.launcher.TestExecutionListener"
+  "$jar" --create --no-compress --date=2026-01-01T00:00:00Z --file "$work/junit.jar" -C "$tree" .
+  mv "$work/junit.jar" "$out"
+  junit=$(sed -n 's#.*<junit.version>\(.*\)<.*#\1#p' "$ROOT/pom.xml")
+  sed -e "s/@VERSION@/$version/" -e "s/@JUNIT@/$junit/" "$PARTS/junit.pom" >"${out%.jar}.pom"
+}
