@@ -187,7 +187,7 @@ class SixHostsTest {
                                 + machine.resolve("data/inventory.conf") + "\" --data \"" + machine.resolve("data")
                                 + "\" run 1\n",
                         "Restart=on-failure\n",
-                        "TimeoutStopSec=32\n");
+                        "TimeoutStopSec=35\n");
     }
 
     private long process(int broker) throws IOException {
