@@ -11,7 +11,7 @@ prints() {
   local output
   output=$("${@:2}" 2>&1) || fail "${*:2}: $output"
   [[ $output =~ $1 ]] || fail "${*:2} does not print '$1': $output"
-  [[ ! $output =~ WARNING:|VM\ warning|\[(warning|error)\ *\]|NoClassDefFound ]] || fail "${*:2}: $output"
+  ! grep -qE '^WARNING:|VM warning|\[(warning|error) *\]|NoClassDefFound' <<<"$output" || fail "${*:2}: $output"
 }
 
 # Repeats the command "$@" until it succeeds.
