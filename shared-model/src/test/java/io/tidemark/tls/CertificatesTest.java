@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** U1.2, U1.4, U1.6, U4.1, U4.10. */
-@Tag("core")
+@Tag("cluster")
 class CertificatesTest {
     private static final TestIssuer NODES = new TestIssuer("nodes");
     private static final TestIssuer OTHERS = new TestIssuer("others");

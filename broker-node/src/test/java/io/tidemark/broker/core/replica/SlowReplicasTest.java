@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** B24, B25: a leader under a steady load, millisecond by millisecond, with controllers that accept everything. */
-@Tag("core")
+@Tag("cluster")
 class SlowReplicasTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 1), 0);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Damages each file of a data directory, except segments and identities, in each way: the next start rebuilds the file,
  * logs a warning, and counts no log as intact without proof (R9.25).
  */
-@Tag("core")
+@Tag("cluster")
 class DamagedFilesTest {
     private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
     private static final String BOOT = "boot 1";
