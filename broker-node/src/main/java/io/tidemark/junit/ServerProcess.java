@@ -28,6 +28,7 @@ final class ServerProcess {
 
     private static final int SHOWN_LINES = 20;
 
+    private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
     private static ServerProcess shared;
 
     private final Process process;
@@ -45,6 +46,7 @@ final class ServerProcess {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:MetaspaceSize=128m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Xms128m",
                 "-Xmx1g",
@@ -53,6 +55,11 @@ final class ServerProcess {
                 "-Dslf4j.internal.verbosity=WARN",
                 "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-Djava.io.tmpdir=" + folder));
+        // Huge pages spare the start most of its page faults. Where the system has none, Java objects to the option.
+        if (Files.isReadable(HUGE_PAGES)
+                && Files.readAllLines(HUGE_PAGES).toString().contains("[madvise]")) {
+            command.add("-XX:+UseTransparentHugePages");
+        }
         command.addAll(cache.options());
         command.addAll(List.of("-cp", jars.classPath(), "io.tidemark.junit.server.ServerMain", folder.toString()));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

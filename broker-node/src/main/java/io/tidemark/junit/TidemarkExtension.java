@@ -1,22 +1,40 @@
 package io.tidemark.junit;
 
+import java.lang.reflect.Constructor;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Ties a cluster to the life of a test class. A nested class without the annotation shares that of its outer class. */
 final class TidemarkExtension
-        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
+        implements InvocationInterceptor,
+                BeforeAllCallback,
+                BeforeEachCallback,
+                AfterEachCallback,
+                AfterAllCallback,
+                ParameterResolver {
     private static final ExtensionContext.Namespace CLUSTERS = ExtensionContext.Namespace.create(Tidemark.class);
 
     /** @param before the earlier value of the system property, or null */
     private record Running(TidemarkCluster cluster, String property, String before) {}
+
+    @Override
+    public <T> T interceptTestClassConstructor(
+            Invocation<T> invocation, ReflectiveInvocationContext<Constructor<T>> constructor, ExtensionContext context)
+            throws Throwable {
+        cluster(context);
+        return invocation.proceed();
+    }
 
     @Override
     public void beforeAll(ExtensionContext context) {
@@ -25,19 +43,18 @@ final class TidemarkExtension
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        cluster(context).call("recover");
+        reachable(context).forEach(cluster -> cluster.call("recover"));
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        TidemarkCluster cluster = cluster(context);
         if (context.getExecutionException()
                 .filter(failure -> !(failure instanceof org.opentest4j.TestAbortedException))
                 .isPresent()) {
-            System.err.println(
-                    "The cluster's history until " + context.getDisplayName() + " failed:\n" + cluster.history());
+            System.err.println("The cluster's history until " + context.getDisplayName() + " failed:\n"
+                    + cluster(context).history());
         }
-        cluster.call("endTest");
+        reachable(context).forEach(cluster -> cluster.call("endTest"));
     }
 
     @Override
@@ -73,6 +90,14 @@ final class TidemarkExtension
         return context.getStore(CLUSTERS)
                 .getOrComputeIfAbsent(context.getUniqueId(), absent -> start(wanted.get()), Running.class)
                 .cluster();
+    }
+
+    /** A nested class with a cluster of its own can also use those of the classes around it. */
+    private static Stream<TidemarkCluster> reachable(ExtensionContext test) {
+        return Stream.iterate(
+                        test, Objects::nonNull, context -> context.getParent().orElse(null))
+                .filter(context -> AnnotationSupport.isAnnotated(context.getElement(), Tidemark.class))
+                .map(TidemarkExtension::cluster);
     }
 
     private static Running start(Tidemark wanted) {

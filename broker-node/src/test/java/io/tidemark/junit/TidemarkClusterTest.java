@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Each fault has its effect when its call returns, and a test finds the cluster whole again. */
 @Tag("long")
@@ -141,6 +142,28 @@ class TidemarkClusterTest {
             Stream.of(Api.values()).forEach(cluster::loseNextResponse);
             Stream.of(KafkaError.values()).forEach(error -> cluster.failNext(Api.FETCH, error));
             assertThat(cluster.waitingFaults()).isEqualTo(Api.values().length + KafkaError.values().length);
+        }
+    }
+
+    @Nested
+    @Tag("long")
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @Tidemark(brokers = 3, topics = "t", bootstrapProperty = "inner.servers")
+    class NewCluster {
+        private final String servers = System.getProperty("inner.servers");
+
+        @Test
+        void firstGroupAndTransactionMayComeAfterAFault(TidemarkCluster own) throws Exception {
+            own.killLeader("t", 0);
+            assertThat(own.history()).contains("process gone").doesNotContain("controlled shutdown");
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+                assertThat(admin.listConsumerGroupOffsets("g")
+                                .partitionsToOffsetAndMetadata()
+                                .get())
+                        .isEmpty();
+                assertThat(admin.fenceProducers(List.of("t")).producerId("t").get())
+                        .isNotNegative();
+            }
         }
     }
 }

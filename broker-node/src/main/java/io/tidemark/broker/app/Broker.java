@@ -48,6 +48,8 @@ public final class Broker {
     private final List<Endpoint> endpoints;
     private volatile long brokerEpoch = -1;
     private volatile boolean stopping;
+    /** A heartbeat during an abrupt stop would ask for a controlled shutdown. */
+    private volatile boolean killed;
 
     /**
      * Recovers the logs and opens the listeners; {@link #start} does the rest.
@@ -103,8 +105,13 @@ public final class Broker {
         Partitions partitions = loops.partitions();
         parts.add(Part.onOrderlyClose(network.server()::unbind));
         parts.add(Part.onOrderlyClose(health::close));
-        Heartbeats heartbeats = parts.add(
-                new Heartbeats(broker, quorum, loops.hosts(), health, storage.worthWarmingUp(), interference));
+        Heartbeats heartbeats = parts.add(new Heartbeats(
+                broker,
+                quorum,
+                loops.hosts(),
+                health,
+                storage.worthWarmingUp(),
+                () -> killed || interference.silent()));
         parts.add(new Upkeep(broker, threads, jobs, storage.room(), loops, health.clocks()));
         CoordinatorWiring coordinators =
                 parts.add(new CoordinatorWiring(broker, partitions, quorum.link(), network, access));
@@ -206,6 +213,7 @@ public final class Broker {
      * Stops without notifying anyone and without closing a log: as close to a killed process as a live one can get.
      */
     void closeAbruptly() {
+        killed = true;
         stopping = true;
         health.close();
         parts.closeAbruptly();

@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.MonoClock;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Sends the heartbeats of a registered broker, handles the active controller's answers, and watches the lease. */
 final class Heartbeats implements Part {
@@ -14,7 +15,7 @@ final class Heartbeats implements Part {
     private final QuorumWiring quorum;
     private final AllHosts hosts;
     private final BrokerHealth health;
-    private final Interference interference;
+    private final BooleanSupplier silent;
     /**
      * Term of the controller that answered last, -1 before the first answer. Used only by the thread of the heartbeats.
      */
@@ -32,8 +33,8 @@ final class Heartbeats implements Part {
             AllHosts hosts,
             BrokerHealth health,
             boolean warming,
-            Interference interference) {
-        this.interference = interference;
+            BooleanSupplier silent) {
+        this.silent = silent;
         this.broker = broker;
         this.quorum = quorum;
         this.hosts = hosts;
@@ -59,7 +60,7 @@ final class Heartbeats implements Part {
 
     @Override
     public void start() {
-        quorum.link().heartbeats(() -> interference.silent() ? null : next(), (answer, sent) -> {
+        quorum.link().heartbeats(this::next, (answer, sent) -> {
             answered(answer, sent);
             quorum.failures().controllerAnswered(answer.term());
         });
@@ -83,13 +84,15 @@ final class Heartbeats implements Part {
         quorum.link().heartbeatNow();
     }
 
+    /** Returns null if none must be sent. */
     private QuorumQuery.Heartbeat next() {
-        return new QuorumQuery.Heartbeat(
+        QuorumQuery.Heartbeat heartbeat = new QuorumQuery.Heartbeat(
                 broker.id(),
                 broker.epoch().getAsLong(),
                 broker.image().get().index(),
                 warming,
                 broker.stopping().getAsBoolean());
+        return silent.getAsBoolean() ? null : heartbeat;
     }
 
     private void answered(QuorumQuery.HeartbeatAnswer answer, MonoTime sent) {

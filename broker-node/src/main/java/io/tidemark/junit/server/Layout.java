@@ -93,6 +93,10 @@ final class Layout implements AutoCloseable {
         return IntStream.rangeClosed(1, brokers).boxed().toList();
     }
 
+    boolean hasBrokersFor(String replicationFactor) {
+        return Integer.parseInt(settings.get(replicationFactor)) <= brokers;
+    }
+
     String bootstrap(String listener) {
         return brokers().stream().map(id -> address(listener, id)).collect(Collectors.joining(","));
     }

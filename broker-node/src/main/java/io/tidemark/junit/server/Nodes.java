@@ -2,8 +2,12 @@ package io.tidemark.junit.server;
 
 import io.tidemark.broker.app.EmbeddedBroker;
 import io.tidemark.broker.app.EmbeddedController;
+import io.tidemark.config.HostPort;
 import io.tidemark.model.metadata.ClusterImage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +24,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Utils;
 
 /** Starts and ends the nodes of one cluster. Each method returns when all serving brokers know its effect. */
 final class Nodes {
@@ -83,12 +93,14 @@ final class Nodes {
     }
 
     void end(int id, Consumer<EmbeddedBroker> how) throws InterruptedException {
+        createInternalTopics();
         how.accept(broker(id));
         running.remove(id);
         awaitGone(id);
     }
 
     void pause(int id) throws InterruptedException {
+        createInternalTopics();
         if (!broker(id).paused()) {
             broker(id).pause();
         }
@@ -98,6 +110,37 @@ final class Nodes {
     void resume(int id) throws InterruptedException {
         broker(id).resume();
         awaitBack(id);
+    }
+
+    /** Brokers create these topics at their first use, but only while enough brokers for all replicas are live. */
+    void createInternalTopics() throws InterruptedException {
+        createBy(CoordinatorType.GROUP, Topic.GROUP_METADATA_TOPIC_NAME, "offsets.topic.replication.factor");
+        createBy(
+                CoordinatorType.TRANSACTION,
+                Topic.TRANSACTION_STATE_TOPIC_NAME,
+                "transaction.state.log.replication.factor");
+    }
+
+    private void createBy(CoordinatorType type, String topic, String replicas) throws InterruptedException {
+        if (image().topic(topic) != null || !layout.hasBrokersFor(replicas)) {
+            return;
+        }
+        FindCoordinatorRequest request = new FindCoordinatorRequest.Builder(
+                        new FindCoordinatorRequestData().setKeyType(type.id()).setKey("junit"))
+                .build();
+        byte[] bytes = Utils.toArray(
+                request.serializeWithHeader(new RequestHeader(request.apiKey(), request.version(), "junit", 0)));
+        HostPort address = HostPort.parse(layout.address(Layout.NODES, anyServing()));
+        try (Socket socket = new Socket(address.host(), address.port())) {
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(Integer.BYTES + bytes.length)
+                            .putInt(bytes.length)
+                            .put(bytes)
+                            .array());
+            await("the topic " + topic, image -> image.topic(topic) != null);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void awaitGone(int id) throws InterruptedException {

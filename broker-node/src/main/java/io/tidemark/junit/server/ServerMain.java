@@ -39,10 +39,7 @@ public final class ServerMain {
         // A library's output must not land inside an answer.
         System.setErr(answers);
         Runtime.getRuntime().addShutdownHook(new Thread(server::end));
-        server.threads.submit(() -> {
-            NativeLibraries.load();
-            return null;
-        });
+        server.threads.execute(NativeLibraries::loadEarly);
         new BufferedReader(new InputStreamReader(System.in, UTF_8))
                 .lines()
                 .forEach(line -> server.threads.execute(

@@ -163,9 +163,10 @@ final class TestCluster {
     }
 
     private int killCoordinator(String topic, String key) throws InterruptedException {
+        nodes.createInternalTopics();
         TopicState state = nodes.image().topic(topic);
         if (state == null) {
-            throw new IllegalArgumentException(key + " has no coordinator yet; let a client use it first");
+            throw new IllegalArgumentException(key + " has no coordinator: there are too few brokers for " + topic);
         }
         return killLeader(topic, Utils.abs(key.hashCode()) % state.partitions().size());
     }
