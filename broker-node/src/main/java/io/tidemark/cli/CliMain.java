@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -60,6 +61,10 @@ public final class CliMain {
 
     /** Returns 0, 1 after a failure, and 2 after wrong usage. */
     static int run(Terminal terminal, String... arguments) {
+        if (Stream.of(arguments).anyMatch(word -> word.indexOf('\uFFFD') >= 0)) {
+            terminal.note("tidemark: an argument is not in the encoding of the locale; check LANG and LC_ALL");
+            return 2;
+        }
         int status = parser(terminal, arguments.length == 0 ? "" : arguments[0]).execute(arguments);
         terminal.out().flush();
         return status;
@@ -95,7 +100,10 @@ public final class CliMain {
                     return 2;
                 })
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
-                    terminal.note("tidemark: " + Failure.describe(failure));
+                    String reason = Failure.describe(failure);
+                    if (!reason.equals(Failure.SILENT)) {
+                        terminal.note("tidemark: " + reason);
+                    }
                     return failure instanceof Failure own ? own.status : 1;
                 });
     }

@@ -90,10 +90,10 @@ abstract class ClientCommand implements Callable<Integer> {
         if (bootstrap != null) {
             servers = bootstrap;
             source = "-b";
-        } else if (inventory == null && terminal.variable("TIDEMARK_BOOTSTRAP") != null) {
+        } else if (inventory == null && data == null && terminal.variable("TIDEMARK_BOOTSTRAP") != null) {
             servers = terminal.variable("TIDEMARK_BOOTSTRAP");
             source = "TIDEMARK_BOOTSTRAP";
-        } else if (inventory == null && settings.containsKey(Cluster.SERVERS)) {
+        } else if (inventory == null && data == null && settings.containsKey(Cluster.SERVERS)) {
             servers = settings.get(Cluster.SERVERS);
             source = Cluster.SERVERS;
         } else if (terminal.variable("TIDEMARK_FOUND_BOOTSTRAP") != null) {

@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import com.google.common.base.Throwables;
 import io.tidemark.config.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -56,7 +58,18 @@ final class Cluster implements AutoCloseable {
         this.settings = settings;
         this.timeout = timeout;
         this.terminal = terminal;
-        this.admin = Admin.create(settings(Map.of()));
+        try {
+            this.admin = Admin.create(settings(Map.of()));
+        } catch (KafkaException e) {
+            String reasons = Throwables.getCausalChain(e).stream()
+                    .map(Throwable::getMessage)
+                    .filter(text -> text != null && !text.startsWith("Failed to create"))
+                    .collect(Collectors.joining(": "));
+            throw new Failure("the client's properties cannot be used: " + reasons
+                    + (reasons.contains("JAAS")
+                            ? "; a Java client has its user and password in sasl.jaas.config"
+                            : ""));
+        }
         this.brokers = admin.describeCluster().nodes();
     }
 
@@ -96,22 +109,34 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Returns the properties of a client. Those of the user replace the command's {@code defaults}. */
-    Map<String, Object> settings(Map<String, String> defaults) {
-        Map<String, Object> all = new HashMap<>(Map.of(
-                "client.id", "tidemark",
-                "metric.reporters", "",
-                "enable.metrics.push", "false",
-                "request.timeout.ms", String.valueOf(timeout.toMillis() / 2),
-                "default.api.timeout.ms", String.valueOf(timeout.toMillis())));
-        all.putAll(defaults);
+    /** Returns the properties of a client: the user's, and over them those that the command has {@code chosen}. */
+    Map<String, Object> settings(Map<String, String> chosen) {
+        Map<String, Object> all =
+                new HashMap<>(Map.of("client.id", "tidemark", "metric.reporters", "", "enable.metrics.push", "false"));
+        // The clients refuse limits below the time of one request.
+        int requestMs = number("request.timeout.ms", (int) timeout.toMillis() / 2);
+        String limitMs = String.valueOf(
+                Math.min(Integer.MAX_VALUE, Math.max(timeout.toMillis(), (long) requestMs + number("linger.ms", 5))));
+        all.put(
+                "request.timeout.ms",
+                Math.min(
+                        requestMs,
+                        Math.min(
+                                number("default.api.timeout.ms", Integer.MAX_VALUE),
+                                number("delivery.timeout.ms", Integer.MAX_VALUE) / 2)));
+        List.of("default.api.timeout.ms", "delivery.timeout.ms", "max.block.ms").forEach(key -> all.put(key, limitMs));
         all.putAll(settings);
+        all.putAll(chosen);
         return all;
     }
 
+    private int number(String key, int standard) {
+        return (int) ConfigDef.parseType(key, settings.getOrDefault(key, String.valueOf(standard)), ConfigDef.Type.INT);
+    }
+
     /** @param group null for none, whatever the user's properties say */
-    KafkaConsumer<byte[], byte[]> consumer(String group, Map<String, String> defaults) {
-        Map<String, Object> all = settings(defaults);
+    KafkaConsumer<byte[], byte[]> consumer(String group, Map<String, String> chosen) {
+        Map<String, Object> all = settings(chosen);
         all.putAll(Map.of("enable.auto.commit", "false", "allow.auto.create.topics", "false"));
         all.putIfAbsent("auto.offset.reset", "earliest");
         all.compute("group.id", (key, given) -> group);

@@ -3,6 +3,7 @@ package io.tidemark.cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -65,7 +66,7 @@ final class Consume extends ClientCommand {
     @Option(
             names = {"-g", "--group"},
             paramLabel = "GROUP",
-            description = "joins this group, and commits the offsets of the printed records")
+            description = "joins this group, and commits the offsets of the printed records; use -n, not head")
     private String group;
 
     @Option(names = "--uncommitted", description = "includes the records of open and aborted transactions")
@@ -75,6 +76,7 @@ final class Consume extends ClientCommand {
     private RecordFormat format;
 
     private final AtomicLong printed = new AtomicLong();
+    private final boolean toFile = Files.isRegularFile(Path.of("/dev/stdout"));
     private boolean assigned;
 
     @Override
@@ -97,9 +99,16 @@ final class Consume extends ClientCommand {
         IsolationLevel isolation = uncommitted ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;
         List<TopicPartition> partitions = cluster.partitions(name, numbers);
         Map<TopicPartition, Long> starts = from.in(cluster, partitions, isolation);
+        if (group != null) {
+            // A consumer would wait for ever for a coordinator.
+            Group.find(cluster, group);
+        }
+        if (from.isInTheFuture()) {
+            terminal.note("--from is in the future: "
+                    + Instant.ofEpochMilli(from.time().timeMs()));
+        }
         Limits limits = new Limits(cluster, partitions, until, isolation);
         // Records that reach the same terminal, perhaps through a pipe, would tear the line.
-        boolean toFile = Files.isRegularFile(Path.of("/dev/stdout"));
         try (Interruption interruption = new Interruption();
                 Progress progress =
                         new Progress(terminal, toFile, () -> Text.count(printed.get(), "record") + " read");
@@ -161,7 +170,7 @@ final class Consume extends ClientCommand {
         }
         // This flushes, so no offset is committed before its record has left.
         if (terminal.out().checkError()) {
-            throw new Failure("the output is closed or full");
+            throw new Failure(toFile ? "cannot write the output; is its disk full?" : Failure.SILENT);
         }
         if (group != null && !done.isEmpty()) {
             try {

@@ -41,14 +41,15 @@ import picocli.CommandLine.Spec;
 final class ControllerCertificates implements Callable<Integer> {
     private static final Duration OF_A_NODE = Duration.ofDays(365);
     private static final Duration OF_THE_ISSUER = Duration.ofDays(3_650);
-    /** These general keys would also apply to the new files. */
+    /** These general keys would also apply to the new files, whose keys are not RSA and have no password. */
     private static final List<String> CANCELLED = List.of(
             "ssl.keystore.password",
             "ssl.key.password",
             "ssl.keystore.key",
             "ssl.keystore.certificate.chain",
             "ssl.truststore.password",
-            "ssl.truststore.certificates");
+            "ssl.truststore.certificates",
+            "ssl.cipher.suites");
 
     @Parameters(paramLabel = "FILE", description = "the node's file, which is not changed")
     private Path file;
@@ -87,12 +88,19 @@ final class ControllerCertificates implements Callable<Integer> {
         SecretFile.write(trust, Issued.pem(issuer.own().certificate()));
         terminal.note(
                 "# Made " + key + ", valid for " + OF_A_NODE.toDays() + " days. The node needs it and nodes-ca.pem.");
-        terminal.note("# Add these lines at the end of " + file + ", or in place of those with the same keys:");
+        Map<String, String> changes = changes(reader, node, key, trust);
+        if (changes.containsKey(HealthConfig.SSL)) {
+            terminal.note("# The health port gets TLS, so that 'cluster health' can read it. Monitoring needs "
+                    + HealthConfig.TOKEN_FILE + ".");
+        }
+        terminal.note(
+                variables
+                        ? "# Set these variables:"
+                        : "# Add these lines at the end of " + file + ", or in place of those with the same keys:");
         // The file may lack a line break at its end.
         terminal.out().println();
-        changes(reader, node, key, trust)
-                .forEach((setting, value) -> terminal.out()
-                        .println(variables ? Variables.nameOf(setting) + "=" + value : SavedText.line(setting, value)));
+        changes.forEach((setting, value) -> terminal.out()
+                .println(variables ? Variables.nameOf(setting) + "=" + value : SavedText.line(setting, value)));
         return 0;
     }
 

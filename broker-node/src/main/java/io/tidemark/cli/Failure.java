@@ -13,6 +13,9 @@ import org.apache.kafka.common.errors.AuthorizationException;
 final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** The message of a failure that needs none, as when the reader of a pipe has ended. */
+    static final String SILENT = "";
+
     final int status;
 
     Failure(String message) {

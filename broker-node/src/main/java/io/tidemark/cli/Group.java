@@ -16,6 +16,8 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /** A consumer group with its committed offsets. */
 record Group(ConsumerGroupDescription description, Map<TopicPartition, Long> offsets) {
+    private static final String OFFSETS = "__consumer_offsets";
+
     static List<GroupListing> all(Cluster cluster) {
         return cluster.await(cluster.admin.listGroups().all()).stream()
                 .sorted(Comparator.comparing(GroupListing::groupId))
@@ -48,6 +50,13 @@ record Group(ConsumerGroupDescription description, Map<TopicPartition, Long> off
                     : Optional.of(new Group(description, offsets));
         } catch (GroupIdNotFoundException e) {
             return Optional.empty();
+        } catch (org.apache.kafka.common.errors.TimeoutException e) {
+            throw new Failure("the group " + name + " has no coordinator"
+                    + (cluster.topicNames(true).contains(OFFSETS)
+                            ? Causes.ofRefusals(cluster, OFFSETS)
+                            : ", because the cluster cannot create " + OFFSETS
+                                    + "; it needs as many brokers as offsets.topic.replication.factor says, and has "
+                                    + cluster.liveBrokers().size()));
         } catch (AuthorizationException e) {
             throw new Failure("the group " + name + ": " + Failure.describe(e));
         }

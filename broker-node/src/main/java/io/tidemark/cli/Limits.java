@@ -29,9 +29,7 @@ final class Limits {
     }
 
     void fixIfDue() {
-        if (offsets != null
-                || until == null
-                || (until.time() != null && until.time().timeMs() > System.currentTimeMillis())) {
+        if (offsets != null || until == null || until.isInTheFuture()) {
             return;
         }
         offsets = (until.isOffset() ? Position.END : until).in(cluster, partitions, isolation);

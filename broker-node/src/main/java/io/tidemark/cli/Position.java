@@ -13,11 +13,13 @@ import picocli.CommandLine;
 /**
  * A place in each partition: its start, its end, an offset, or a time.
  *
+ * @param offset counts from the end if it is negative
  * @param time null for an offset
  */
 record Position(long offset, Moment time) {
-    static final String FORMS = "start, end, an offset, or a time such as -10m, 10:42 or 2026-11-30T12:03:04Z";
-    static final Position START = new Position(-1, null);
+    static final String FORMS =
+            "start, end, an offset, -5 for five before the end, or a time such as -10m, 10:42 or 2026-11-30T12:03:04Z";
+    static final Position START = new Position(Long.MIN_VALUE, null);
     static final Position END = new Position(Long.MAX_VALUE, null);
 
     static Position parse(String text) {
@@ -25,7 +27,7 @@ record Position(long offset, Moment time) {
             case "start", "beginning", "earliest" -> START;
             case "end", "latest" -> END;
             default ->
-                text.matches("\\d{1,18}")
+                text.matches("\\d{1,18}|-[1-9]\\d{0,17}")
                         ? new Position(Long.parseLong(text), null)
                         : new Position(
                                 -1,
@@ -36,7 +38,11 @@ record Position(long offset, Moment time) {
     }
 
     boolean isOffset() {
-        return time == null && !equals(START) && !equals(END);
+        return time == null && offset >= 0 && !equals(END);
+    }
+
+    boolean isInTheFuture() {
+        return time != null && time.timeMs() > System.currentTimeMillis();
     }
 
     /** Returns the first place behind a time: {@code --until 10:42} includes that minute. */
@@ -56,13 +62,13 @@ record Position(long offset, Moment time) {
             cluster.offsets(partitions, OffsetSpec.forTimestamp(Math.max(0, time.timeMs())), isolation)
                     .forEach((partition, found) ->
                             offsets.merge(partition, found, (end, first) -> first < 0 ? end : first));
-        } else if (isOffset()) {
+        } else if (!equals(END)) {
             START.in(cluster, partitions, isolation).forEach((partition, start) -> {
                 if (offset > offsets.get(partition)) {
                     throw new Failure(partition + " ends at the offset " + offsets.get(partition) + ", before " + offset
                             + "; -p selects partitions");
                 }
-                offsets.put(partition, Math.max(start, offset));
+                offsets.put(partition, Math.max(start, offset < 0 ? offsets.get(partition) + offset : offset));
             });
         }
         return offsets;

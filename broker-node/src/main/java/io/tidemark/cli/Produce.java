@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -30,6 +31,10 @@ import picocli.CommandLine.Parameters;
             "          tidemark consume orders --until end --json | tidemark produce copy --json"
         })
 final class Produce extends ClientCommand {
+    private static final int USUAL_LIMIT = 1 << 20;
+    private static final int BUFFER_BYTES = 32 << 20;
+    private static final int BATCH_BYTES = 64 << 10;
+
     @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic's name")
     private String name;
 
@@ -69,7 +74,7 @@ final class Produce extends ClientCommand {
             names = {"-z", "--compression"},
             paramLabel = "TYPE",
             description = "gzip, snappy, lz4 or zstd")
-    private String compression = "none";
+    private String compression;
 
     private final AtomicLong acknowledged = new AtomicLong();
     /** The first failure. No line is sent after it. */
@@ -96,21 +101,18 @@ final class Produce extends ClientCommand {
 
     @Override
     void run(Cluster cluster) throws IOException {
-        String ms = String.valueOf(cluster.timeout.toMillis());
-        // The topic's max.message.bytes is the limit that counts.
-        Map<String, Object> settings = cluster.settings(Map.of(
-                "compression.type",
-                compression,
-                "delivery.timeout.ms",
-                ms,
-                "max.block.ms",
-                ms,
-                "max.request.size",
-                "33554432"));
+        Map<String, Object> settings =
+                cluster.settings(compression == null ? Map.of() : Map.of("compression.type", compression));
         if ("0".equals(settings.get("acks"))) {
             throw Failure.ofUsage("with acks=0 no record is acknowledged; use acks=1 or acks=all");
         }
         requireTopic(cluster);
+        int limit = cluster.ifAllowed(cluster.config(ConfigResource.Type.TOPIC, name))
+                .map(config -> Integer.valueOf(config.get("max.message.bytes").value()))
+                .orElse(USUAL_LIMIT);
+        // The topic's limit is the one that counts.
+        settings.putIfAbsent("max.request.size", BUFFER_BYTES);
+        settings.putIfAbsent("batch.size", Math.min(BATCH_BYTES, limit / 2));
         if (terminal.interactive()) {
             terminal.note("type a record on each line; Ctrl-D ends");
         }
@@ -120,10 +122,15 @@ final class Produce extends ClientCommand {
                         () -> Text.count(acknowledged.get(), "record") + " acknowledged");
                 KafkaProducer<byte[], byte[]> producer =
                         new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-            sendAll(producer);
+            sendAll(producer, limit);
+            producer.flush();
+        }
+        if (problem.get() != null && sent == 0) {
+            throw new Failure(problem.get() + ". Nothing was written to " + name);
         }
         if (problem.get() != null || acknowledged.get() < sent) {
-            throw new Failure(problem.get() + ". " + name + " has acknowledged " + acknowledged.get() + " of the first "
+            throw new Failure(Objects.requireNonNullElse(problem.get(), "some records got no answer") + ". " + name
+                    + " has acknowledged " + acknowledged.get() + " of the first "
                     + Text.count(sent, "record") + ", and no more were sent"
                     + (acknowledged.get() < sent ? Causes.ofRefusals(cluster, name) : ""));
         }
@@ -149,7 +156,7 @@ final class Produce extends ClientCommand {
                 + " does not exist, so the cluster is asked to create it (auto.create.topics.enable)");
     }
 
-    private void sendAll(KafkaProducer<byte[], byte[]> producer) throws IOException {
+    private void sendAll(KafkaProducer<byte[], byte[]> producer, int limit) throws IOException {
         Lines lines = new Lines(terminal.in());
         try {
             for (byte[] line = lines.next(); line != null && problem.get() == null; line = lines.next()) {
@@ -170,6 +177,10 @@ final class Produce extends ClientCommand {
                     }
                 });
                 sent++;
+                if (line.length > limit / 2) {
+                    // If the next record joined a batch that is too large, the client would split it again and again.
+                    producer.flush();
+                }
             }
         } catch (IllegalArgumentException | KafkaException e) {
             failed(lines.number(), e);

@@ -40,6 +40,13 @@ final class TopicTrim extends ClientCommand {
     private Confirmation confirmation;
 
     @Override
+    void checkUsage() {
+        if (before.isInTheFuture()) {
+            throw Failure.ofUsage("--before is in the future; 'end' deletes all records");
+        }
+    }
+
+    @Override
     void run(Cluster cluster) throws IOException {
         List<TopicPartition> partitions = cluster.partitions(name, numbers);
         Map<TopicPartition, Long> starts = Position.START.in(cluster, partitions, IsolationLevel.READ_UNCOMMITTED);

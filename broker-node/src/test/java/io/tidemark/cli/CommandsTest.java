@@ -19,6 +19,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -112,7 +113,7 @@ class CommandsTest {
                 {"topic":"json","partition":1,"offset":1,"timestamp":NOW,"key":"","value":"ä\\u000a\\u001b😀","headers":[]}
                 {"topic":"json","partition":1,"offset":2,"timestamp":NOW,"keyBase64":"gA==","value":null,"headers":[{"key":"h","value":null},{"key":"h","valueBase64":"/g=="}]}
                 """.replace("NOW", String.valueOf(System.currentTimeMillis() - 1_000));
-        run(0, "produce json --json --keep-partitions -z zstd", lines);
+        run(0, "produce json --json --keep-partitions -z zstd -X request.timeout.ms=60000", lines);
         assertThat(run(0, "consume json --until end --json").out).isEqualTo(lines);
         assertThat(read("json --until end -K :")).isEqualTo("null:\\xff\\x00 :ä\\n\\x1b😀 \\x80:null");
     }
@@ -132,7 +133,7 @@ class CommandsTest {
             assertThat(run(1, "produce lines --json", bad).err).contains("line 1");
         }
         assertThat(run(1, "produce lines -p 1", "a").err).contains("no partition 1");
-        assertThat(run(1, "produce lines", "a".repeat(2_000_000)).err).contains("max.message.bytes");
+        assertThat(run(1, "produce lines", "a".repeat(2_000_000), "b").err).contains("max.message.bytes");
         cluster.failNext(Api.PRODUCE, KafkaError.INVALID_RECORD);
         assertThat(run(1, "produce lines", "a").err).contains("acknowledged 0");
         assertThat(read("lines --until end -K =")).isEqualTo("a=1:${x} b=null");
@@ -146,8 +147,11 @@ class CommandsTest {
         assertThat(read("times --until -10m")).isEqualTo("a b");
         assertThat(read("times --from 1 --until 2")).isEqualTo("b");
         assertThat(read("times --from now --until end")).isEmpty();
+        assertThat(read("times --from -2 --until -1")).isEqualTo("b");
+        assertThat(read("times --from -9 --until end")).isEqualTo("a b c");
         assertThat(read("times -n 1")).isEqualTo("a");
         assertThat(run(2, "consume times --from yesterday").err).contains("-10m");
+        assertThat(run(2, "topic trim times --before 2999-01-01 -y").err).contains("future");
         assertThat(run(1, "topic trim times --before 30 -y").err).contains("ends at the offset 3");
         assertThat(run(0, "topic trim times --before -25m -y").err).contains("up to 1 record ");
         assertThat(read("times --until end")).isEqualTo("b c");
@@ -202,5 +206,16 @@ class CommandsTest {
         assertThat(run(1, "topic list -b " + first).err).contains(first + " refuses the connection");
         cluster.start(1);
         assertThat(run(1, "topic list -X security.protocol=SSL").err).contains("does not speak TLS");
+    }
+
+    @Nested
+    @Tag("long")
+    @Tidemark(topics = "t", settings = "offsets.topic.replication.factor=3")
+    class WithTooFewBrokers {
+        @Test
+        void groupSaysWhyItHasNoCoordinator(TidemarkCluster alone) {
+            assertThat(run(1, "consume t -g g --timeout 4 -b " + alone.bootstrapServers()).err)
+                    .contains("offsets.topic.replication.factor");
+        }
     }
 }
