@@ -76,10 +76,15 @@ run_node() {
   } >"$home/node.properties"
   [[ $1 == cli ]] || of_node=("${record[@]}")
   jvm_options "${1/cli/broker}" "$home/logs"
-  "$JAVA" "${JVM_OPTIONS[@]}" -cp "$CLASS_PATH" io.tidemark.node.FormatMain \
-    format --config "$home/node.properties" --cluster-id AAAAAAAAAAAAAAAAAAAAAA >/dev/null
+  local arguments=("$home/node.properties")
+  if [[ $1 == controller ]]; then
+    "$JAVA" "${JVM_OPTIONS[@]}" -cp "$CLASS_PATH" io.tidemark.node.FormatMain \
+      format --config "$home/node.properties" --cluster-id AAAAAAAAAAAAAAAAAAAAAA >/dev/null
+  else
+    arguments+=("$port" "$home/node.properties")
+  fi
   "$JAVA" "${JVM_OPTIONS[@]}" "${of_node[@]}" -cp "$CLASS_PATH" \
-    "$2" "$home/node.properties" >"$home/logs/out" 2>&1 &
+    "$2" "${arguments[@]}" >"$home/logs/out" 2>&1 &
   node=$!
   is_trained() { grep -qrs "$1" "$2" || ! kill -0 "$3" 2>/dev/null; }
   # Long enough for a busy machine, for example if several nodes are installed at once.
@@ -103,7 +108,7 @@ why_not() {
 
 for role in "${roles[@]}"; do
   case $role in
-    broker | cli) record_classes "$role" io.tidemark.broker.app.StandaloneMain broker,controller "TIDEMARK READY" ;;
+    broker | cli) record_classes "$role" io.tidemark.broker.app.DevelopmentMain broker,controller "TIDEMARK READY" ;;
     controller) record_classes controller io.tidemark.quorum.app.ControllerMain controller "the active controller is 1" ;;
   esac
 done

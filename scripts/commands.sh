@@ -94,6 +94,7 @@ take_arguments() {
       require_value "$place" "$1" "$name"
       WORDS+=("$1")
     elif [[ -z ${options[$1]+known} ]]; then
+      [[ ! $1 =~ ^--(inventory|data|dry-run)$ ]] || die "$1 must stand before the command $name"
       misused "unknown option $1"
     elif [[ -z ${options[$1]} ]]; then
       GIVEN[$1]=yes

@@ -76,6 +76,10 @@ if [[ -n $main && $tool != dump-log && $tool != replica-verification && $# -gt 0
   if [[ $server_first == *" $tool "* ]]; then set -- "${server[@]}" "$@"; else set -- "$@" "${server[@]}"; fi
 fi
 
+for word in "$@"; do
+  [[ $word != *.properties || ! -f $word || $(head -c 3 "$word") != $'\xef\xbb\xbf' ]] \
+    || echo "warning: Kafka's tools misread the first line of $word; save it without a byte order mark" >&2
+done
 require_java
 if [[ -e $TOOLS/pom.xml ]]; then
   fetch_libraries "$TOOLS" "Kafka's tools"

@@ -148,7 +148,8 @@ require_class_path() {
   if [[ ! -e $ROOT/pom.xml && -d $ROOT/lib ]]; then
     CLASS_PATH=$ROOT/lib/'*'
     # An archive fits one order of the jars, and "*" has that of the file system, which differs between copies of an image.
-    [[ ! -d $ROOT/runtime ]] || CLASS_PATH=$(LC_ALL=C && jars=("$ROOT"/lib/*.jar) && IFS=: && echo "${jars[*]}")
+    # No archive can hold picocli's classes, so its jar is the first to be searched.
+    [[ ! -d $ROOT/runtime ]] || CLASS_PATH=$(LC_ALL=C && jars=("$ROOT"/lib/{picocli,}*.jar) && IFS=: && echo "${jars[*]}")
     CLASS_ARCHIVES=$ROOT/archives
     return
   fi
@@ -195,10 +196,18 @@ archive_options() {
   fi
 }
 
+# Sets QUICK_START to the options for a process whose start matters more than its throughput and its memory.
+quick_start_options() {
+  local huge_pages=/sys/kernel/mm/transparent_hugepage/enabled
+  QUICK_START=(-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m)
+  [[ ! -r $huge_pages || $(<"$huge_pages") != *"[madvise]"* ]] || QUICK_START+=(-XX:+UseTransparentHugePages)
+}
+
 # Sets CLIENT_OPTIONS for the commands of io.tidemark.cli, which report failures themselves and have no log.
 client_options() {
   archive_options cli
-  CLIENT_OPTIONS=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "${ARCHIVE_OPTIONS[@]}"
+  quick_start_options
+  CLIENT_OPTIONS=(-XX:+UseSerialGC "${QUICK_START[@]}" -XX:-UsePerfData "${ARCHIVE_OPTIONS[@]}"
     -Dslf4j.internal.verbosity=WARN -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider)
 }
 

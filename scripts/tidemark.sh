@@ -39,12 +39,13 @@ format() {
     io.tidemark.node.FormatMain "$@"
 }
 
-# Sets NODE to the command that runs a class of a node. Its role is $1, its log goes to $2, what it unpacks to $3.
+# Sets NODE to the command that runs a class of a node. Its role is $1, its log goes to $2, what it unpacks to $3. Further
+# arguments are options of Java, which those of the variables override.
 node_command() {
   read_kafka_variables "$1" "$2"
   jvm_options "$1" "$2" "$LOG_OPTION"
   node_java "$3"
-  NODE=("${NODE_JAVA[@]}" "${JVM_OPTIONS[@]}" -cp "$CLASS_PATH")
+  NODE=("${NODE_JAVA[@]}" "${@:4}" "${JVM_OPTIONS[@]}" -cp "$CLASS_PATH")
 }
 
 # Prints the role of the node with the file $1, only for the memory that its process gets.
@@ -95,7 +96,8 @@ standalone() {
   done
   make_room "$data/node" "$data/tmp"
   data=$(cd "$data" && pwd)
-  node_command broker "$data/logs" "$data/tmp"
+  quick_start_options
+  node_command broker "$data/logs" "$data/tmp" "${QUICK_START[@]}"
   exec "${NODE[@]}" io.tidemark.broker.app.DevelopmentMain "$config" "$port" "$data/node.properties"
 }
 

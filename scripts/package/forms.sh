@@ -5,7 +5,8 @@ PARTS=$ROOT/scripts/package
 
 # Log4j needs java.desktop. Before Java 22, TLS needs jdk.crypto.ec.
 MODULES=(java.{base,desktop,instrument,logging,management,naming,net.http,security.jgss,security.sasl,sql,xml}
-  jdk.{crypto.ec,httpserver,jcmd,jfr,management,management.agent,naming.dns,net,security.auth,security.jgss,unsupported})
+  jdk.{crypto.ec,httpserver,jcmd,jdwp.agent,jfr,management,management.agent,naming.dns,net,security.auth,security.jgss}
+  jdk.unsupported)
 
 # What Kafka's tools need besides the jars of a node.
 TOOL_JARS=(kafka-tools kafka-tools-api kafka-share-coordinator argparse4j commons-validator jackson-dataformat-csv

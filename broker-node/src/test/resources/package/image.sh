@@ -23,7 +23,8 @@ copy_root "$1" empty
 install -m 644 "$2" empty/tmp/package.tar.gz
 # shellcheck disable=SC2016
 inside empty 1000 bash -ec 'cd /tmp; TIMEFORMAT="%R s from tar to the acknowledged record"; time {
-  tar -xzf package.tar.gz; grep -m 1 READY <(tidemark-*/bin/tidemark standalone); tidemark-*/bin/tidemark produce t <<<a; }'
+  tar -xzf package.tar.gz; grep -m 1 READY <(tidemark-*/bin/tidemark standalone); tidemark-*/bin/tidemark produce t <<<a; }
+  tidemark-*/bin/tidemark cluster health; tidemark-*/bin/tidemark metadata why t 0; tidemark-*/bin/tidemark log verify'
 
 echo "== the image"
 copy_root "$1" image

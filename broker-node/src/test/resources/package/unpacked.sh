@@ -19,7 +19,7 @@ prints 'a command loads$' tidemark cache
 prints 'tidemark cluster down' tidemark quickstart --keep
 prints '6 partitions, 3 replicas' tidemark topic create orders -p 6
 for codec in gzip snappy lz4 zstd; do
-  prints '1 record acknowledged' tidemark produce orders -k größe -z "$codec" <<<"$codec"
+  prints '1 record acknowledged' env LANG=xx_XX.UTF-8 tidemark produce orders -k größe -z "$codec" <<<"$codec"
 done
 prints 'größe:gzip.*größe:zstd$' tidemark consume orders --from -10m --until end -K :
 prints 'broker [123] lost' tidemark metadata why quickstart 0

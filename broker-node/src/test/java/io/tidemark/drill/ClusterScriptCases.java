@@ -316,10 +316,7 @@ abstract class ClusterScriptCases {
         Result refused = cluster(command);
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.out()).isEmpty();
-        assertThat(refused.err())
-                .hasLineCount(1)
-                .contains(error.replace(
-                        "SCRIPT", ROOT.resolve("scripts/cluster.sh").toString()));
+        assertThat(refused.err()).hasLineCount(1).contains(error.replace("SCRIPT", entrance()));
         assertThat(asked()).isEmpty();
     }
 
@@ -736,7 +733,7 @@ abstract class ClusterScriptCases {
         assertThat(links.broken()).isEmpty();
         assertThat(links.missingFor(shipped)).isEmpty();
         assertThat(links.missingFor(code)).isEmpty();
-        Pattern name = Pattern.compile("\\b(bin|config)/[\\w/-]+\\.(sh|properties|conf|ya?ml)");
+        Pattern name = Pattern.compile("(?<![\\w/])(bin|config)/[\\w/-]+\\.(sh|properties|conf|ya?ml)");
         assertThat(shipped.stream()
                         .filter(file -> file.toString().endsWith(".md"))
                         .flatMap(page -> name.matcher(Tree.read(page)).results()))

@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import io.tidemark.config.OwnCommand;
 import java.util.Map;
 
 /**
@@ -14,6 +15,11 @@ public final class ClusterCommand {
     /** @param arguments the command of the script and its arguments, such as {@code start 2} */
     public static String of(String arguments) {
         return of(arguments, System.getenv());
+    }
+
+    /** True if a script other than {@code cluster.sh} has started this process. */
+    static boolean hasNoInventory() {
+        return System.getenv(VARIABLE) == null && System.getenv(OwnCommand.VARIABLE) != null;
     }
 
     static String of(String arguments, Map<String, String> environment) {

@@ -1,10 +1,12 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.storage.disk.NativeLibraries;
 import io.tidemark.config.SavedText;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
 import io.tidemark.node.FormatMain;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.Threads;
 import io.tidemark.node.Uuids;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
@@ -12,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
 
 /**
  * Prepares and runs the node of {@code tidemark standalone}: {@code DevelopmentMain TEMPLATE PORT DATA/node.properties}. It
@@ -25,6 +29,8 @@ public final class DevelopmentMain {
 
     public static void main(String[] arguments) {
         ProcessStart.begin();
+        // The log and the native libraries take long, and need nothing of the rest.
+        CompletableFuture<Void> log = CompletableFuture.runAsync(() -> LogVariables.apply(System.getenv()));
         Path file = Path.of(arguments[2]);
         try {
             SecretFile.write(
@@ -34,8 +40,12 @@ public final class DevelopmentMain {
             System.err.println("the node of " + arguments[0] + " cannot start: " + e.getMessage());
             System.exit(1);
         }
-        LogVariables.apply(System.getenv());
+        log.join();
+        LoggerFactory.getLogger(DevelopmentMain.class).info("starting the node of {}", file);
+        Threads.daemon("native-libraries").newThread(NativeLibraries::loadEarly).start();
         StandaloneMain.main(new String[] {file.toString()});
+        System.out.println("clients connect to 127.0.0.1:" + arguments[1] + "; data and logs are in " + file.getParent()
+                + "; Ctrl-C stops the node");
     }
 
     private static Map<String, String> settings(Path template, int port, Path directory) throws IOException {

@@ -21,6 +21,10 @@ import org.rocksdb.RocksDB;
 public final class NativeLibraries {
     private static final byte[] SAMPLE = new byte[100];
 
+    // Guarded by the class.
+    private static boolean tried;
+    private static IOException failure;
+
     private NativeLibraries() {}
 
     /** A call that needs a library. */
@@ -32,7 +36,26 @@ public final class NativeLibraries {
      * Loads every library by using it once. Throws IOException with the reason and the remedy if one cannot be used.
      * The process must exit then, because Java does not try to load a library twice.
      */
-    public static void load() throws IOException {
+    public static synchronized void load() throws IOException {
+        loadEarly();
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /** Does the work of {@link #load} ahead of it, and leaves a failure to that call. */
+    public static synchronized void loadEarly() {
+        if (!tried) {
+            tried = true;
+            try {
+                useAll();
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+    }
+
+    private static void useAll() throws IOException {
         use("RocksDB", RocksDB::loadLibrary);
         for (CompressionType type : CompressionType.values()) {
             use(type.name, () -> packAndUnpack(Compression.of(type).build()));
