@@ -60,8 +60,13 @@ public record Listeners(List<Listener> bound, List<Listener> advertised, String 
     }
 
     static String certificatesHint(ConfigReader reader) {
-        return "This command makes the certificates, and prints the lines to change: "
-                + OwnCommand.of("certificates", reader.source());
+        String command = OwnCommand.of("certificates", reader.source());
+        // Only the refused start writes the file of a container.
+        return Variables.inUse()
+                ? "As the container's command, this makes the certificates and prints the variables to set: "
+                        + OwnCommand.of("start", "--from-env") + "; " + command
+                        + " --variables --dir /etc/kafka/secrets"
+                : "This command makes the certificates, and prints the lines to change: " + command;
     }
 
     public static Map<String, SecurityProtocol> protocols(ConfigReader reader) {

@@ -34,6 +34,10 @@ public final class Variables {
         inUse = Map.copyOf(variablesByKey);
     }
 
+    static boolean inUse() {
+        return inUse != null;
+    }
+
     /** Appends the variables of the keys in a message, if variables have configured this process. */
     public static String explain(String message) {
         Map<String, String> given = inUse;

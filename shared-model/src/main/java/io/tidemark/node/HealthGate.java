@@ -102,7 +102,7 @@ final class HealthGate implements AutoCloseable {
         complaints.log("refused " + exchange.getRemoteAddress() + " on the health port: it needs " + need);
         return Page.Answer.text(
                         401,
-                        "this page needs " + need + "; tools find both through " + Operator.VARIABLE
+                        "this page needs " + need + "; tools are set up through " + Operator.VARIABLE
                                 + " (docs/operating/own-certificates.md)\n")
                 .with("WWW-Authenticate", BEARER.strip());
     }
@@ -110,7 +110,8 @@ final class HealthGate implements AutoCloseable {
     private String need() {
         Optional<String> token = config.tokenFile().map(file -> "the bearer token of " + HealthConfig.TOKEN_FILE);
         if (certificates != null) {
-            return token.map(text -> text + " or ").orElse("") + "a certificate of the nodes' issuer";
+            return token.map(text -> text + " or ").orElse("a token (set " + HealthConfig.TOKEN_FILE + ") or ")
+                    + "a certificate of the nodes' issuer";
         }
         return token.orElse("a token or a certificate, but this node with an authorizer has neither "
                 + HealthConfig.TOKEN_FILE + " nor " + HealthConfig.SSL + "=true");

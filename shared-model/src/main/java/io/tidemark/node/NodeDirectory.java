@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import io.tidemark.config.OwnCommand;
 import io.tidemark.config.SecurityConfig;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
@@ -197,10 +198,16 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     private static DirectoryIdentity requireFormatted(Path path, int nodeId) {
+        boolean fromFile = ClusterCommand.hasNoInventory();
         return DirectoryIdentity.read(path)
                 .orElseThrow(() -> new DirectoryException(path + " is not formatted. If the cluster is new, format it: "
-                        + ClusterCommand.of("format") + ". If node " + nodeId + " is new, or its data is lost: "
-                        + ClusterCommand.of("start " + nodeId + " --new")));
+                        + (fromFile
+                                ? OwnCommand.of("format", "-t", "CLUSTER_ID", "-c", "FILE")
+                                : ClusterCommand.of("format"))
+                        + ". If node " + nodeId + " is new, or its data is lost: "
+                        + (fromFile
+                                ? "the same with --no-initial-controllers"
+                                : ClusterCommand.of("start " + nodeId + " --new"))));
     }
 
     private static void requireSame(Path path, DirectoryIdentity present, String clusterId, int nodeId) {

@@ -71,8 +71,9 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         }
         NodeName name = name(chain[0]);
         NodeName anyNode = byRights(chain[0]);
-        // An issuer that gives this node no role may give such names to clients.
-        boolean rolesCount = rights.strict() || NodeName.of(before.own(), rules).isPresent();
+        // Where this node has no role or needs none, its issuer may give such names to clients.
+        boolean rolesCount =
+                rights.strict() || (NodeName.of(before.own(), rules).isPresent() && !rights.isSuperUser(before.own()));
         Optional<NodeName> role = rolesCount && !name.equals(anyNode) ? Optional.of(name) : Optional.empty();
         // Only this node has its key. Its broker and its tools call with it.
         boolean itself = !rights.strict() && chain[0].equals(before.own());

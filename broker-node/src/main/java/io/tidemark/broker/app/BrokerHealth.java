@@ -11,6 +11,7 @@ import io.tidemark.broker.health.ServerMetrics;
 import io.tidemark.broker.health.SessionWatch;
 import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.config.BrokerConfig;
+import io.tidemark.config.Loopback;
 import io.tidemark.config.NodeRole;
 import io.tidemark.config.OpenPorts;
 import io.tidemark.model.MonoTime;
@@ -247,7 +248,8 @@ final class BrokerHealth {
     Optional<Endpoint> endpoint(Endpoint interBroker) {
         String host = config.health().host();
         boolean everywhere = Set.of("", "0.0.0.0", "::").contains(host);
-        return server == null
+        // At a loopback address, a tool on another machine would reach its own broker.
+        return server == null || (Loopback.is(host) && !Loopback.is(interBroker.host()))
                 ? Optional.empty()
                 : Optional.of(new Endpoint(Endpoint.HEALTH, everywhere ? interBroker.host() : host, port()));
     }

@@ -128,7 +128,8 @@ public final class NodeFileMain {
                     + HealthConfig.TOKEN_FILE + " or " + HealthConfig.SSL + "=true");
         } else if (!unasked.isEmpty()) {
             System.err.println("not asked: the brokers " + unasked
-                    + ", which have no health port, or started below metadata level " + MetadataLevel.HEALTH_ENDPOINT);
+                    + ", which have no health port for other machines, or started below metadata level "
+                    + MetadataLevel.HEALTH_ENDPOINT);
         }
         return cluster;
     }

@@ -109,6 +109,7 @@ class SecuredFilesTest {
     }
 
     @Test
+    @SuppressWarnings("BanJNDI") // the address is that of this test's own node
     void unitWithJaasFileJmxAndAPlainControllersPort() throws Exception {
         Path jaas = readable(Files.writeString(folder.resolve("jaas.conf"), "KafkaServer { " + LOGIN + " };"));
         Path log4j = Files.writeString(folder.resolve("log4j.properties"), """
@@ -177,6 +178,7 @@ class SecuredFilesTest {
     void saslOnTheControllersPortStartsAtTheSecondTry() throws Exception {
         String text = NODE
                 + "listener.security.protocol.map=INNER:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT\nsuper.users=User:admin\n"
+                + "ssl.cipher.suites=TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384\n"
                 + "ssl.keystore.password=a\nssl.key.password=b\nssl.truststore.password=c\nlistener.name.inner.plain.sasl.jaas.config="
                 + LOGIN + "\n";
         Path file = readable(scripts.file("sasl", text));
@@ -205,7 +207,7 @@ class SecuredFilesTest {
                 .contains("orders");
     }
 
-    /** The first certificate looks like a role by chance, and no certificate names a host. */
+    /** Both certificates look like roles by chance, and none names a host. */
     @Test
     void certificateOfAnyNameIsANodesByItsRights() throws Exception {
         TestIssuer issuer = new TestIssuer("company");
@@ -220,16 +222,19 @@ class SecuredFilesTest {
         Path second = scripts.file(
                 "second",
                 text + "process.roles=broker\nnode.id=2\nlisteners=INNER://127.0.0.1:PORT-2\nssl.keystore.location="
-                        + issuer.issue("kafka-2.example").writePem(folder.resolve("two.pem")));
+                        + issuer.issue("operator-2").writePem(folder.resolve("two.pem")));
+        assertThat(scripts.run(Map.of("LOG_DIR", folder.toString()), "start", second.toString())
+                        .output())
+                .contains("tidemark format -t");
         tidemark(0, "format", "-t", "kafka_cluster", "-c", second);
         tidemark(1, "cluster", "status", "--node-file", second);
-        assertThat(scripts.log("first")).contains("User:CN=kafka-2.example is no node");
+        assertThat(scripts.log("first")).contains("User:CN=operator-2 is no node");
         tls.put("security.protocol", "SSL");
         refusesKafkaClientsAtTheController(tls);
         AclBinding right = new AclBinding(
                 new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
                 new AccessControlEntry(
-                        "User:CN=kafka-2.example", "127.0.0.1", AclOperation.CLUSTER_ACTION, AclPermissionType.ALLOW));
+                        "User:CN=operator-2", "127.0.0.1", AclOperation.CLUSTER_ACTION, AclPermissionType.ALLOW));
         try (Admin admin = admin("servers", 1, tls)) {
             admin.createAcls(List.of(right)).all().get();
             scripts.start("second", Map.of());

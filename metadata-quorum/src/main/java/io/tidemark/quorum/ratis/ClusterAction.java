@@ -1,6 +1,8 @@
 package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.metadata.Acl;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.tls.NodeIdentity;
 import io.tidemark.tls.NodeRights;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,18 @@ final class ClusterAction implements NodeRights.Acls {
     /** @param acls returns the same object until an ACL changes */
     ClusterAction(Supplier<Map<UUID, Acl>> acls) {
         this.acls = acls;
+    }
+
+    /**
+     * Lets the ACLs of a controller's image decide at its port. Where the controllers are super users, nobody else gets in
+     * before there is an image. Elsewhere a joining controller could never receive one.
+     */
+    static void grantAt(NodeIdentity controller, Supplier<ClusterImage> image) {
+        NodeRights rights = controller.trust().rights();
+        ClusterAction acls = new ClusterAction(() -> image.get().access().acls());
+        boolean waits = rights.isSuperUser(controller.certificates().own());
+        rights.follow((principal, host) ->
+                waits && image.get().level() == 0 ? Optional.of(false) : acls.allow(principal, host));
     }
 
     @Override

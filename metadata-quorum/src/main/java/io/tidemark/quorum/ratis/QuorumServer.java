@@ -65,11 +65,7 @@ public final class QuorumServer implements AutoCloseable {
         RatisSyncs syncs = new RatisSyncs(QuorumStorage.group(settings.directory(), settings.clusterId()), fatal);
         machine = new MetadataStateMachine(settings, decisions, clock, new SecureRandom(), fatal, history, syncs);
         machine.membership().removedIf(this::wasRemoved);
-        settings.security()
-                .identity()
-                .ifPresent(own -> own.trust()
-                        .rights()
-                        .follow(new ClusterAction(() -> image().access().acls())));
+        settings.security().identity().ifPresent(own -> ClusterAction.grantAt(own, this::image));
         FirstEntry first = new FirstEntry(settings);
         requireFreePort(settings.bindHost(), settings.self().port());
         QuorumJoin join = joining ? new QuorumJoin(settings) : null;

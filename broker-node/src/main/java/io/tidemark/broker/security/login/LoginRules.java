@@ -67,7 +67,8 @@ final class LoginRules {
         }
         if (!ScramMechanism.isScram(mechanism) && !mechanism.equals(OAUTH)) {
             throw new IllegalArgumentException(
-                    ListenerName.normalised(listener.name()).configPrefix() + key + " is missing; set it, or leave "
+                    ListenerName.normalised(listener.name()).configPrefix() + key
+                            + " is missing; set it, name a JAAS file with -Djava.security.auth.login.config, or leave "
                             + mechanism + " out of sasl.enabled.mechanisms");
         }
         Class<?> module = mechanism.equals(OAUTH) ? OAuthBearerLoginModule.class : ScramLoginModule.class;

@@ -30,6 +30,7 @@ class KeysOfKafkaTest {
             "log.durability",
             "log.scrub.interval.ms",
             "replica.slow.time.min.ms",
+            "security.strict",
             "ssl.engine",
             "ssl.reload.interval.ms",
             "broker.warm.up.max.ms",
