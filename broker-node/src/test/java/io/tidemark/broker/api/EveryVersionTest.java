@@ -285,7 +285,7 @@ class EveryVersionTest {
         request.resources().add(edit((byte) 2, "t", "retention.ms", (byte) 0, "5"));
         request.resources().add(edit((byte) 2, "missing", "retention.ms", (byte) 1, null));
         request.resources().add(edit((byte) 4, "", "min.insync.replicas", (byte) 0, "1"));
-        request.resources().add(edit((byte) 8, "1", "root", (byte) 0, "DEBUG"));
+        request.resources().add(edit((byte) 8, "1", "root", (byte) 0, "LOUD"));
         return request;
     }
 
@@ -704,7 +704,7 @@ class EveryVersionTest {
                         Errors.NONE,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION,
                         Errors.NONE,
-                        Errors.INVALID_REQUEST,
+                        Errors.INVALID_CONFIG,
                         Errors.INVALID_REQUEST,
                         Errors.INVALID_CONFIG,
                         Errors.INVALID_REQUEST);
