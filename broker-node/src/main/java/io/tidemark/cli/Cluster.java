@@ -3,7 +3,6 @@ package io.tidemark.cli;
 import com.google.common.base.Throwables;
 import io.tidemark.config.HostPort;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -31,7 +29,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -196,26 +193,6 @@ final class Cluster implements AutoCloseable {
     KafkaFuture<Config> config(ConfigResource.Type type, String name) {
         ConfigResource resource = new ConfigResource(type, name);
         return admin.describeConfigs(List.of(resource)).values().get(resource);
-    }
-
-    /** Returns the partitions with these numbers, or all of them. Each must have a leader. */
-    List<TopicPartition> partitions(String name, List<Integer> numbers) {
-        TopicDescription topic = topic(name);
-        int count = topic.partitions().size();
-        List<TopicPartition> chosen = new ArrayList<>();
-        for (int number : numbers.isEmpty() ? IntStream.range(0, count).boxed().toList() : new TreeSet<>(numbers)) {
-            if (number < 0 || number >= count) {
-                throw new Failure("the topic " + name + " has the partitions 0 to " + (count - 1) + ", not " + number);
-            }
-            TopicPartitionInfo partition = topic.partitions().get(number);
-            if (!Causes.hasLeader(partition)) {
-                throw new Failure(
-                        name + "-" + number + ": " + String.join("; ", Causes.ofReplicas(partition, liveBrokers(), 1))
-                                + "; -p selects other partitions");
-            }
-            chosen.add(new TopicPartition(name, number));
-        }
-        return chosen;
     }
 
     Map<TopicPartition, Long> offsets(

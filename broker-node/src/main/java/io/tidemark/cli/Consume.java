@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -56,12 +55,8 @@ final class Consume extends ClientCommand {
             description = "ends after this many records")
     private long most = Long.MAX_VALUE;
 
-    @Option(
-            names = {"-p", "--partition"},
-            paramLabel = "N",
-            split = ",",
-            description = "only these partitions")
-    private List<Integer> numbers = new ArrayList<>();
+    @Mixin
+    private PartitionChoice choice;
 
     @Option(
             names = {"-g", "--group"},
@@ -81,7 +76,7 @@ final class Consume extends ClientCommand {
 
     @Override
     void checkUsage() {
-        if (group != null && !numbers.isEmpty()) {
+        if (group != null && choice.isGiven()) {
             throw Failure.ofUsage(
                     "--group and --partition exclude each other, because the group assigns the partitions");
         }
@@ -97,7 +92,7 @@ final class Consume extends ClientCommand {
     @Override
     void run(Cluster cluster) {
         IsolationLevel isolation = uncommitted ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;
-        List<TopicPartition> partitions = cluster.partitions(name, numbers);
+        List<TopicPartition> partitions = choice.in(cluster, name);
         Map<TopicPartition, Long> starts = from.in(cluster, partitions, isolation);
         if (group != null) {
             // A consumer would wait for ever for a coordinator.

@@ -1,7 +1,6 @@
 package io.tidemark.cli;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -35,12 +34,8 @@ final class GroupSeek extends ClientCommand {
             description = "else all topics in which the group has offsets; needed for a new group")
     private Set<String> topics = new TreeSet<>();
 
-    @Option(
-            names = {"-p", "--partition"},
-            paramLabel = "N",
-            split = ",",
-            description = "only these partitions")
-    private List<Integer> numbers = new ArrayList<>();
+    @Mixin
+    private PartitionChoice choice;
 
     @Mixin
     private Confirmation confirmation;
@@ -54,7 +49,7 @@ final class GroupSeek extends ClientCommand {
             throw new Failure("the group " + name + " has no offsets; name its topics with --topic");
         }
         List<TopicPartition> partitions = chosen.stream()
-                .flatMap(topic -> cluster.partitions(topic, numbers).stream())
+                .flatMap(topic -> choice.in(cluster, topic).stream())
                 .toList();
         Map<TopicPartition, Long> old = group.map(Group::offsets).orElse(Map.of());
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();

@@ -29,12 +29,8 @@ final class TopicTrim extends ClientCommand {
             description = Position.FORMS)
     private Position before;
 
-    @Option(
-            names = {"-p", "--partition"},
-            paramLabel = "N",
-            split = ",",
-            description = "only these partitions")
-    private List<Integer> numbers = new ArrayList<>();
+    @Mixin
+    private PartitionChoice choice;
 
     @Mixin
     private Confirmation confirmation;
@@ -48,7 +44,7 @@ final class TopicTrim extends ClientCommand {
 
     @Override
     void run(Cluster cluster) throws IOException {
-        List<TopicPartition> partitions = cluster.partitions(name, numbers);
+        List<TopicPartition> partitions = choice.in(cluster, name);
         Map<TopicPartition, Long> starts = Position.START.in(cluster, partitions, IsolationLevel.READ_UNCOMMITTED);
         Map<TopicPartition, RecordsToDelete> cuts = new HashMap<>();
         Table table = new Table("partition", "oldStart", "newStart");
