@@ -8,7 +8,7 @@ MODULES=(java.{base,desktop,instrument,logging,management,naming,net.http,securi
   jdk.{crypto.ec,httpserver,jcmd,jdwp.agent,jfr,management,management.agent,naming.dns,net,security.auth,security.jgss}
   jdk.unsupported)
 
-# What Kafka's tools need besides the jars of a node.
+# Kafka's tools need these jars besides those of a node.
 TOOL_JARS=(kafka-tools kafka-tools-api kafka-share-coordinator argparse4j commons-validator jackson-dataformat-csv
   jackson-datatype-jdk8)
 

@@ -65,13 +65,13 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
         KeyMaterial before = certificates.material();
-        // Where Kafka asks for no certificate, a node's certificate may be for servers only.
+        // A node's certificate may be valid for servers only, unless ssl.client.auth is required.
         if (!rights.admitsAnonymous() || !before.trusts(chain)) {
             certificates.trustManager().checkClientTrusted(chain, type, engine);
         }
         NodeName name = name(chain[0]);
         NodeName anyNode = byRights(chain[0]);
-        // Where this node has no role or needs none, its issuer may give such names to clients.
+        // The issuer may give names like broker-1 to clients if this node has no role, or is a super user.
         boolean rolesCount =
                 rights.strict() || (NodeName.of(before.own(), rules).isPresent() && !rights.isSuperUser(before.own()));
         Optional<NodeName> role = rolesCount && !name.equals(anyNode) ? Optional.of(name) : Optional.empty();
