@@ -216,12 +216,17 @@ public final class BrokerCluster implements AutoCloseable {
         return state == null ? null : state.partition(partition);
     }
 
+    /** Also waits until the leader knows the topic, because a raw request is not repeated. */
     public PartitionState awaitIsr(String topic, int partition, int size) {
         return Awaitility.await("ISR of " + size)
                 .atMost(PATIENCE)
                 .until(
                         () -> partition(topic, partition),
-                        state -> state != null && state.isr().size() == size);
+                        state -> state != null && state.isr().size() == size && knows(state.leader(), topic));
+    }
+
+    private boolean knows(int id, String topic) {
+        return !brokers.containsKey(id) || brokers.get(id).image().topic(topic) != null;
     }
 
     @Override

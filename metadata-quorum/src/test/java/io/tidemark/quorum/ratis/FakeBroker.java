@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.MetadataRecord.BrokerFenced;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery.Heartbeat;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.quorum.FreePorts;
 import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,7 +51,7 @@ final class FakeBroker implements AutoCloseable {
                 incarnation,
                 Optional.empty(),
                 "PLAINTEXT",
-                new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+                new ServerSocket(FreePorts.next(), 50, InetAddress.getLoopbackAddress()));
     }
 
     /** @param identity for the controllers' port; empty if that is plain */

@@ -9,10 +9,9 @@ import io.tidemark.node.MetricSource;
 import io.tidemark.node.Page;
 import io.tidemark.node.Readiness;
 import io.tidemark.node.Uuids;
+import io.tidemark.quorum.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -46,10 +45,7 @@ class HealthWithoutQuorumTest {
 
     @Test
     void brokersReportTheirPartitionsIfNoControllerAnswers() throws Exception {
-        int nobody;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            nobody = socket.getLocalPort();
-        }
+        int nobody = FreePorts.next();
         try (HealthServer one = HealthServer.start(ANY_PORT, "one");
                 HealthServer two = HealthServer.start(ANY_PORT, "two")) {
             one.ready(() -> Readiness.of(true, "ready", Map.of()));

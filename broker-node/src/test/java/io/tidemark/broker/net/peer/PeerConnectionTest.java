@@ -10,6 +10,7 @@ import io.tidemark.broker.net.LoopHost;
 import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.NetSettings;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.quorum.FreePorts;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -150,11 +151,7 @@ class PeerConnectionTest {
 
     @Test
     void refusedConnectionFailsPendingAndLaterRequests() throws Exception {
-        int port;
-        try (ServerSocket taken = new ServerSocket(0)) {
-            port = taken.getLocalPort();
-        }
-        PeerConnection connection = open("127.0.0.1", port, SETTINGS);
+        PeerConnection connection = open("127.0.0.1", FreePorts.next(), SETTINGS);
         assertThat(send(connection).cause()).isInstanceOf(IOException.class);
         assertThat(connection.usable()).isFalse();
         assertThat(send(connection).cause()).isInstanceOf(IOException.class);
