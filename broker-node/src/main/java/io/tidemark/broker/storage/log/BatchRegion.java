@@ -5,6 +5,7 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.IndexEntry;
 import io.tidemark.model.EpochHistory;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,10 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
 
     /** Bytes that stay in the cache of the processor between the read and the checksum. */
     private static final int VERIFIED_AT_ONCE = 64 << 10;
+
+    /** Java would copy each byte a second time for a buffer on the heap. */
+    private static final ThreadLocal<ByteBuffer> BUFFER =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(VERIFIED_AT_ONCE));
 
     /**
      * A read in a segment that has {@code size} bytes and ends at offset {@code segmentEnd}: batches from the one that
@@ -89,7 +94,8 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
      */
     static BatchRegion findVerified(Path segment, Disk.File file, IndexEntry from, Query query, EpochHistory epochs)
             throws IOException {
-        BatchScanner scanner = new BatchScanner(file, from.position(), query.size(), VERIFIED_AT_ONCE, query.offset());
+        BatchScanner scanner =
+                new BatchScanner(file, from.position(), query.size(), BUFFER.get(), query.offset(), List.of());
         long next = from.offset();
         BatchHeader header = scanner.next();
         while (follows(header, next, epochs)
@@ -115,6 +121,7 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
         List<FileSlice.Hole> holes = new ArrayList<>();
         int start = scanner.batchPosition();
         int end = start;
+        scanner.endAt((long) start + query.maxBytes());
         while (follows(header, next, epochs)
                 && header.nextOffset() <= query.bound()
                 && (scanner.position() - start <= query.maxBytes() || end == start && query.atLeastOne())) {

@@ -19,7 +19,7 @@ public final class BatchScanner {
     static final int NEAR = 4096;
 
     private final Disk.File file;
-    private final long limit;
+    private long limit;
     /** Batches that end above this offset are read completely, to verify their checksums. */
     private final long checkedAbove;
 
@@ -56,14 +56,29 @@ public final class BatchScanner {
 
     /** @param known known damage of the segment, in order */
     public BatchScanner(Disk.File file, long position, long limit, int readAhead, long checkedAbove, List<Gap> known) {
+        this(
+                file,
+                position,
+                limit,
+                ByteBuffer.allocate((int) Math.max(EndMarker.MOST_BYTES, Math.min(readAhead, limit - position))),
+                checkedAbove,
+                known);
+    }
+
+    /** @param buffer belongs to this scanner until its last call, and has room for a marker at least */
+    BatchScanner(Disk.File file, long position, long limit, ByteBuffer buffer, long checkedAbove, List<Gap> known) {
         this.gaps = known.iterator();
         this.ahead = gaps.hasNext() ? gaps.next() : null;
         this.file = file;
         this.position = position;
         this.limit = limit;
         this.checkedAbove = checkedAbove;
-        this.buffer = ByteBuffer.allocate((int) Math.max(EndMarker.MOST_BYTES, Math.min(readAhead, limit - position)));
-        buffer.limit(0);
+        this.buffer = buffer.limit(0);
+    }
+
+    /** Reads nothing more at or after this position. A batch that crosses it ends the scan as a partial one. */
+    void endAt(long end) {
+        limit = Math.min(limit, end);
     }
 
     /** Takes a batch for damaged unless the offsets continue from {@code offset} on. No checksum covers them. */
