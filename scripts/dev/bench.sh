@@ -7,7 +7,8 @@
 #
 # Both clusters are three controllers (512 MB heap) and three brokers (1 GB) as processes on this machine, one cluster
 # up at a time, in turns; the clients are the same jars with the same settings. Everything runs in its own directory,
-# which is removed at the end; only the JSON file remains.
+# which is removed at the end; only the JSON file remains. If an ISR of Tidemark shrinks during a work without faults, the
+# figures of that cluster are left out, and the exit status is 1.
 #
 # Works, in this order:
 #   start       format and cold start of six processes until the first acked write
@@ -19,6 +20,9 @@
 #   controller  kill -9 of the active controller: longest time without a new topic
 #   partitions  1,000 partitions, RF 3, until each acked a write
 #   idle        CPU in 20 s with these partitions                         (needs partitions)
+#   large       Tidemark only: a broker's CPU and resident memory with 9,000 idle partitions
+#   large-stop  Tidemark only: its orderly stop                           (needs large)
+#   connections   CPU per GB with 100 and with 1,000 busy connections, half of them producers and half consumers
 #   restart     of a broker after kill -9, 100 partitions, a quarter of --gb and all of it, until all are in sync
 #   storage     one consumer that reads 1 GB from the device; p99 of 1,000 records a second beside it, and beside compaction
 #   slow        1,000 records a second while a follower stands still for one second in two: the stall in which it
@@ -63,7 +67,8 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 
-WORKS=(start throughput latency consume memory kill pause term controller partitions idle restart storage
+WORKS=(start throughput latency consume memory kill pause term controller partitions idle
+  large large-stop connections restart storage
   slow sync compressed wide roll tx-latency tx-producers tx-load tx-read tx-coordinator
   tls tls-latency tls-logins tls-jdk acls quotas calm tls-calm bare)
 # Below the range from which the system takes ports for outgoing connections.
@@ -125,6 +130,7 @@ for name in tls-jdk acls quotas; do
   ! is_wanted "$name" || is_wanted tls || die "$name is compared with tls: ask for both"
 done
 ! is_wanted idle || is_wanted partitions || die "idle needs partitions: ask for both"
+! is_wanted large-stop || is_wanted large || die "large-stop needs large: ask for both"
 
 # The warm-up writes 10 GB, three times on the disks: that fills the memory that is left, and gives both sides'
 # compilers time to finish.
@@ -446,6 +452,10 @@ for ((round = 1; round <= rounds; round++)); do
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" partitions idle
+    [[ $target != tidemark ]] || session "$round" "$target" large large-stop
+  done
+  for target in "${targets[@]}"; do
+    session "$round" "$target" connections
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" storage

@@ -27,6 +27,7 @@ public final class BenchMain implements Callable<Integer> {
     private static final int IDLE_SECONDS = 20;
     private static final String TOPIC_1000 = "bench-1000";
     private static final String TOPIC_100 = "bench-100";
+    private static final String CONTROLLER = "controller-101";
 
     @Option(names = "--target", required = true, description = "name for the figures")
     private String target;
@@ -93,7 +94,9 @@ public final class BenchMain implements Callable<Integer> {
         figures = new Figures(out, target);
         servers = new Servers(data, script);
         int status = 0;
+        Round round = new Round(figures);
         for (String work : works) {
+            long fromMs = System.currentTimeMillis();
             try {
                 figures.tell("-- " + work);
                 run(work);
@@ -101,8 +104,12 @@ public final class BenchMain implements Callable<Integer> {
                 figures.tell("FAILED: " + work + ": " + e.getMessage());
                 status = 1;
             }
+            round.ran(work, fromMs, System.currentTimeMillis());
         }
-        return status;
+        // The metadata log is read last: between two works, that would give Tidemark more rest than Kafka.
+        return metadataLog == null || round.verify(() -> Shrinks.read(metadataLog, data.resolve(CONTROLLER)))
+                ? status
+                : 1;
     }
 
     private void run(String work) {
@@ -130,6 +137,10 @@ public final class BenchMain implements Callable<Integer> {
                 figures.add(Figure.PARTITIONS, outcome.available());
             }
             case "idle" -> idle();
+            case "large" -> new LargeCluster(bootstrap, servers).idle(seconds, figures);
+            case "large-stop" -> new LargeCluster(bootstrap, servers).stop(figures);
+            case "connections" ->
+                new ManyConnections(bootstrap, servers).run(bytes(warmUpGb / 2), bytes(measuredGb), figures);
             case "start" -> {
                 ColdStart.Outcome outcome = new ColdStart(bootstrap, servers).run();
                 figures.add(Figure.FORMAT, outcome.formatted());
@@ -181,7 +192,7 @@ public final class BenchMain implements Callable<Integer> {
     }
 
     private Optional<Departures> departures() {
-        return Optional.ofNullable(metadataLog).map(tool -> new Departures(tool, data.resolve("controller-101")));
+        return Optional.ofNullable(metadataLog).map(tool -> new Departures(tool, data.resolve(CONTROLLER)));
     }
 
     private CalmWork calm() {

@@ -31,7 +31,7 @@ class ReportMainTest {
 
     @Test
     void targetThatIsNotReachedIsMissed() {
-        assertThat(row("  CPU of all servers")).containsSequence("6.00", "10.00", "0.60", "<=", "0.40", "MISSED");
+        assertThat(row("  CPU of all servers")).containsSequence("6.00", "10.00", "0.60", "<=", "0.35", "MISSED");
         assertThat(row("acks=all RF 3, 1000 B")).doesNotContain("MISSED");
     }
 
