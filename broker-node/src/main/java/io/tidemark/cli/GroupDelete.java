@@ -1,8 +1,11 @@
 package io.tidemark.cli;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.KafkaFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -26,6 +29,13 @@ final class GroupDelete extends ClientCommand {
                         .map(group -> "this deletes " + group.name() + ": "
                                 + Text.count(group.offsets().size(), "offset") + " in " + group.topics())
                         .toList());
-        printDeleted(cluster, cluster.admin.deleteConsumerGroups(names).deletedGroups());
+        Map<String, KafkaFuture<Void>> answers = new HashMap<>();
+        for (Group group : groups) {
+            answers.put(
+                    group.name(),
+                    new OffsetSteps(cluster, terminal, group.name())
+                            .delete(group.offsets().keySet()));
+        }
+        printDeleted(cluster, answers);
     }
 }

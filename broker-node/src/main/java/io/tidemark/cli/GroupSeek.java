@@ -66,7 +66,7 @@ final class GroupSeek extends ClientCommand {
                     Math.max(0, -moved));
         });
         confirmation.require(terminal, table.lines());
-        cluster.await(cluster.admin.alterConsumerGroupOffsets(name, offsets).all());
+        new OffsetSteps(cluster, terminal, name).set(offsets);
         print(
                 Table.object("group", name, "offsets", table.rows()),
                 List.of("set " + Text.count(offsets.size(), "offset") + " of "

@@ -175,6 +175,20 @@ class CommandsTest {
     }
 
     @Test
+    void seekAndDeleteChangeMoreOffsetsThanFitIntoOneBatch() throws IOException {
+        cluster.createTopic("wide:60");
+        String group = "g".repeat(20_000);
+        run(0, "group seek " + group + " --topic wide --to end --yes");
+        assertThat(run(0, "group seek " + group + " --to end --yes --json")
+                        .json()
+                        .get("offsets"))
+                .hasSize(60)
+                .allMatch(row -> row.get("before").isNumber());
+        assertThat(run(0, "group delete --yes " + group).err).containsPattern("has deleted \\d+ of 60 offsets");
+        assertThat(run(0, "group list --names").out).doesNotContain(group);
+    }
+
+    @Test
     void openTransactionIsNamedAndNeitherItNorItsMarkerIsAwaited() {
         aged("ledger");
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(
