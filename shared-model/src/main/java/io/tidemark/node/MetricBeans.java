@@ -28,18 +28,53 @@ final class MetricBeans implements AutoCloseable {
      */
     private static final long FRESH_MS = 500;
 
+    private static final long NO_VERSION = -1;
+
     private static final Logger LOG = LoggerFactory.getLogger(MetricBeans.class);
 
     private record Bean(ObjectName objectName, MetricBean bean) {}
+
+    /** The values at one moment. It lacks those of single partitions if their names have {@code knownVersion}. */
+    private final class Reading implements MetricSink {
+        private final Map<MetricName, Metric> values = new HashMap<>();
+        private final long knownVersion;
+        private long version = NO_VERSION;
+
+        private Reading(long knownVersion) {
+            this.knownVersion = knownVersion;
+        }
+
+        @Override
+        public void put(Metric metric) {
+            if (partitions || !ofPartition(metric.name())) {
+                values.put(metric.name(), metric);
+            }
+        }
+
+        @Override
+        public boolean wantsPartitions(long present) {
+            version = present;
+            return partitions && complete();
+        }
+
+        private boolean complete() {
+            return version == NO_VERSION || version != knownVersion;
+        }
+    }
 
     private final MBeanServer server;
     private final Metrics metrics;
     private final boolean partitions;
     private final Map<MetricName, Bean> beans = new HashMap<>();
+
+    /** These stand apart, so that a tick need not look at them while no partition comes, goes or gets another leader. */
+    private final Map<MetricName, Bean> partitionBeans = new HashMap<>();
+
+    private long partitionsVersion = NO_VERSION;
     /** The MBeans of metrics that are attributes. */
     private final Map<ObjectName, AttributesBean> attributes = new HashMap<>();
 
-    private Map<MetricName, Metric> values = Map.of();
+    private Reading last = new Reading(NO_VERSION);
     private long readAtNs;
     private boolean closed;
 
@@ -55,27 +90,44 @@ final class MetricBeans implements AutoCloseable {
         if (closed) {
             return;
         }
-        read();
+        read(partitionsVersion);
+        partitionsVersion = last.version;
         attributes();
-        for (Metric metric : values.values()) {
+        for (Metric metric : last.values.values()) {
             if (metric.name().attribute()) {
                 continue;
             }
-            Bean known = beans.get(metric.name());
+            Bean known = beansLike(metric.name()).get(metric.name());
             if (known == null) {
                 register(metric);
             } else {
                 known.bean.tick(metric);
             }
         }
-        Set<MetricName> gone = new HashSet<>(beans.keySet());
-        gone.removeAll(values.keySet());
-        gone.forEach(name -> unregister(beans.remove(name).objectName));
+        unregisterGone(beans);
+        if (last.complete()) {
+            unregisterGone(partitionBeans);
+        }
+    }
+
+    private static boolean ofPartition(MetricName name) {
+        return name.tags().containsKey("partition");
+    }
+
+    private Map<MetricName, Bean> beansLike(MetricName name) {
+        return ofPartition(name) ? partitionBeans : beans;
+    }
+
+    private void unregisterGone(Map<MetricName, Bean> registered) {
+        registered.keySet().stream()
+                .filter(name -> !last.values.containsKey(name))
+                .toList()
+                .forEach(name -> unregister(registered.remove(name).objectName));
     }
 
     private void attributes() {
         Map<ObjectName, Map<String, Metric>> groups = new HashMap<>();
-        for (Metric metric : values.values()) {
+        for (Metric metric : last.values.values()) {
             if (metric.name().attribute()) {
                 groups.computeIfAbsent(metric.name().objectName(), name -> new TreeMap<>())
                         .put(metric.name().name(), metric);
@@ -100,18 +152,14 @@ final class MetricBeans implements AutoCloseable {
 
     /** Returns the names of the registered metrics. */
     synchronized Set<MetricName> names() {
-        return Set.copyOf(beans.keySet());
+        Set<MetricName> names = new HashSet<>(beans.keySet());
+        names.addAll(partitionBeans.keySet());
+        return names;
     }
 
-    private void read() {
-        List<Metric> read = metrics.read();
-        Map<MetricName, Metric> byName = new HashMap<>(read.size() * 2);
-        for (Metric metric : read) {
-            if (partitions || !metric.name().tags().containsKey("partition")) {
-                byName.put(metric.name(), metric);
-            }
-        }
-        values = byName;
+    private void read(long knownVersion) {
+        last = new Reading(knownVersion);
+        metrics.collect(last);
         readAtNs = System.nanoTime();
     }
 
@@ -119,7 +167,10 @@ final class MetricBeans implements AutoCloseable {
         MetricBean bean = new MetricBean(metric, () -> current(metric));
         ObjectName name = metric.name().objectName();
         if (register(name, bean)) {
-            beans.put(metric.name(), new Bean(name, bean));
+            beansLike(metric.name()).put(metric.name(), new Bean(name, bean));
+        } else if (ofPartition(metric.name())) {
+            // The next tick tries again.
+            partitionsVersion = NO_VERSION;
         }
     }
 
@@ -146,17 +197,21 @@ final class MetricBeans implements AutoCloseable {
     }
 
     private synchronized Metric current(Metric first) {
-        if (!closed && System.nanoTime() - readAtNs > TimeUnit.MILLISECONDS.toNanos(FRESH_MS)) {
-            read();
+        boolean single = ofPartition(first.name());
+        boolean old = System.nanoTime() - readAtNs > TimeUnit.MILLISECONDS.toNanos(FRESH_MS);
+        if (!closed && (old || (single && !last.complete()))) {
+            read(single ? NO_VERSION : partitionsVersion);
         }
-        return values.getOrDefault(first.name(), first);
+        return last.values.getOrDefault(first.name(), first);
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        beans.values().forEach(bean -> unregister(bean.objectName));
-        beans.clear();
+        for (Map<MetricName, Bean> registered : List.of(beans, partitionBeans)) {
+            registered.values().forEach(bean -> unregister(bean.objectName));
+            registered.clear();
+        }
         attributes.keySet().forEach(this::unregister);
         attributes.clear();
     }

@@ -1,6 +1,6 @@
 package io.tidemark.node;
 
-import java.util.Collections;
+import com.google.common.collect.ImmutableMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -24,7 +24,7 @@ public record MetricName(String group, String type, String name, Map<String, Str
 
     public MetricName {
         // Keeps the order of the tags, so that the name is always written in the same way.
-        tags = Collections.unmodifiableMap(new LinkedHashMap<>(tags));
+        tags = ImmutableMap.copyOf(tags);
     }
 
     public static MetricName of(String group, String type, String name) {

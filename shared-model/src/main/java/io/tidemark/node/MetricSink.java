@@ -4,6 +4,16 @@ package io.tidemark.node;
 public interface MetricSink {
     void put(Metric metric);
 
+    /**
+     * False if the gauges of single partitions, of which a broker may have a hundred thousand, can be left out. A source
+     * that asks must be its node's only one with the tag {@code partition}.
+     *
+     * @param version grows whenever their names change; at least 0
+     */
+    default boolean wantsPartitions(long version) {
+        return true;
+    }
+
     /** Adds a value that can increase and decrease. */
     default void gauge(MetricName name, long value) {
         put(new Metric(name, value, false));

@@ -19,13 +19,17 @@ public final class Metrics {
     /** Returns the current values. If a source fails, the metrics of the others are still returned. */
     public List<Metric> read() {
         List<Metric> metrics = new ArrayList<>();
+        collect(metrics::add);
+        return metrics;
+    }
+
+    void collect(MetricSink sink) {
         for (MetricSource source : sources) {
             try {
-                source.collect(metrics::add);
+                source.collect(sink);
             } catch (RuntimeException e) {
                 LOG.warn("cannot read some metrics", e);
             }
         }
-        return metrics;
     }
 }

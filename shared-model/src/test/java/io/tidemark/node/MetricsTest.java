@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
 import javax.management.ObjectName;
@@ -80,6 +82,44 @@ class MetricsTest {
         assertThat(server.isRegistered(end)).isFalse();
         beans.close();
         assertThat(server.isRegistered(shrinks)).isFalse();
+    }
+
+    @Test
+    void partitionsAreReadOnlyForAClientOrForNewNames() throws Exception {
+        MBeanServer server = MBeanServerFactory.newMBeanServer();
+        AtomicLong version = new AtomicLong();
+        AtomicLong reads = new AtomicLong();
+        AtomicBoolean answers = new AtomicBoolean(true);
+        Metrics metrics = new Metrics();
+        metrics.add(sink -> {
+            sink.count(SHRINKS, 1);
+            if (answers.get() && sink.wantsPartitions(version.get())) {
+                sink.gauge(END.with("partition", version.get()), reads.incrementAndGet());
+            }
+        });
+        MetricBeans beans = new MetricBeans(server, metrics, true);
+        beans.tick();
+        beans.tick();
+        assertThat(server.getAttribute(SHRINKS.objectName(), "Count")).isEqualTo(1L);
+        assertThat(reads).hasValue(1);
+
+        // The client's reading must not hide a change from the next tick.
+        assertThat(server.getAttribute(END.objectName(), "Value")).isEqualTo(2L);
+        beans.tick();
+        version.set(1);
+        server.getAttribute(END.objectName(), "Value");
+        beans.tick();
+        MetricName next = END.with("partition", 1);
+        assertThat(beans.names()).containsExactlyInAnyOrder(SHRINKS, next);
+
+        answers.set(false);
+        beans.tick();
+        assertThat(beans.names()).containsExactly(SHRINKS);
+        answers.set(true);
+        beans.tick();
+        assertThat(server.isRegistered(next.objectName())).isTrue();
+        beans.close();
+        assertThat(server.isRegistered(next.objectName())).isFalse();
     }
 
     @Test

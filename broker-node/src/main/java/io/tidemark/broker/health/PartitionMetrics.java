@@ -1,5 +1,6 @@
 package io.tidemark.broker.health;
 
+import com.google.common.collect.ImmutableMap;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
@@ -7,12 +8,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** The metrics of single partitions (R9.11, R9.12). The metric names of a partition are created once. */
 final class PartitionMetrics {
     private static final class Names {
         private final LogName log;
+
+        /** The names share this map, because they do not copy an immutable one. */
+        private final ImmutableMap<String, String> tags;
+
         private final MetricName underReplicated;
         private final MetricName underMinIsr;
         private final MetricName atMinIsr;
@@ -24,10 +30,13 @@ final class PartitionMetrics {
         private final MetricName size;
         private final MetricName segments;
         private int leader = -1;
+
+        /** Null unless the replica follows. */
         private MetricName lag;
 
         private Names(LogName log) {
             this.log = log;
+            tags = ImmutableMap.of("topic", log.topic(), "partition", String.valueOf(log.partition()));
             underReplicated = partition("UnderReplicated");
             underMinIsr = partition("UnderMinIsr");
             atMinIsr = partition("AtMinIsr");
@@ -41,28 +50,31 @@ final class PartitionMetrics {
         }
 
         private MetricName partition(String name) {
-            return tagged(MetricName.of("kafka.cluster", "Partition", name));
+            return new MetricName("kafka.cluster", "Partition", name, tags, false);
         }
 
         private MetricName log(String name) {
-            return tagged(MetricName.of("kafka.log", "Log", name));
+            return new MetricName("kafka.log", "Log", name, tags, false);
         }
 
-        private MetricName lag(int from) {
-            if (lag == null || from != leader) {
-                leader = from;
-                lag = tagged(MetricName.of("kafka.server", "FetcherLagMetrics", "ConsumerLag")
-                        .with("clientId", fetcher(from)));
+        /** Returns true if the name of the lag has changed. */
+        private boolean update(PartitionFigures figures) {
+            MetricName before = lag;
+            if (!figures.follows()) {
+                lag = null;
+            } else if (lag == null || figures.state().leader() != leader) {
+                leader = figures.state().leader();
+                lag = MetricName.of("kafka.server", "FetcherLagMetrics", "ConsumerLag")
+                        .with("clientId", fetcher(leader))
+                        .with("topic", log.topic())
+                        .with("partition", log.partition());
             }
-            return lag;
-        }
-
-        private MetricName tagged(MetricName name) {
-            return name.with("topic", log.topic()).with("partition", log.partition());
+            return !Objects.equals(lag, before);
         }
     }
 
     private final Map<LogName, Names> names = new HashMap<>();
+    private long version;
 
     /** The client id of fetches from that leader. There is one fetcher for each leader. */
     static String fetcher(int leader) {
@@ -71,11 +83,19 @@ final class PartitionMetrics {
 
     synchronized void put(List<PartitionFigures> all, MetricSink sink) {
         Set<LogName> present = new HashSet<>();
+        int known = names.size();
+        boolean changed = false;
         for (PartitionFigures figures : all) {
             present.add(figures.name());
-            put(figures, names.computeIfAbsent(figures.name(), Names::new), sink);
+            changed |= names.computeIfAbsent(figures.name(), Names::new).update(figures);
         }
-        names.keySet().retainAll(present);
+        if (changed || names.size() != known || present.size() != known) {
+            names.keySet().retainAll(present);
+            version++;
+        }
+        if (sink.wantsPartitions(version)) {
+            all.forEach(figures -> put(figures, names.get(figures.name()), sink));
+        }
     }
 
     private static void put(PartitionFigures figures, Names names, MetricSink sink) {
@@ -90,8 +110,8 @@ final class PartitionMetrics {
         sink.gauge(names.end, figures.logEnd());
         sink.gauge(names.size, figures.bytes());
         sink.gauge(names.segments, figures.segments());
-        if (figures.follows()) {
-            sink.gauge(names.lag(figures.state().leader()), figures.lag());
+        if (names.lag != null) {
+            sink.gauge(names.lag, figures.lag());
         }
     }
 }
