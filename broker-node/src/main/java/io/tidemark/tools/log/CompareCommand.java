@@ -1,6 +1,5 @@
 package io.tidemark.tools.log;
 
-import io.tidemark.broker.storage.directory.StoredOffsets;
 import io.tidemark.broker.storage.log.BatchCursor;
 import io.tidemark.broker.storage.log.BatchCursor.Batch;
 import io.tidemark.broker.storage.log.BatchHeader;
@@ -48,7 +47,7 @@ final class CompareCommand implements Callable<Integer> {
         final LogDigest digest = new LogDigest();
         final long end;
 
-        Reading(ReplicaFiles replica, long from, long end) {
+        Reading(ReplicaFiles replica, long from, long end) throws IOException {
             this.replica = replica;
             this.cursor = replica.files().batches(from);
             this.end = end;
@@ -68,7 +67,7 @@ final class CompareCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Map<String, List<ReplicaFiles>> partitions = new TreeMap<>();
-        for (ReplicaFiles replica : options.open()) {
+        for (ReplicaFiles replica : options.selected()) {
             partitions
                     .computeIfAbsent(replica.partition(), name -> new ArrayList<>())
                     .add(replica);
@@ -93,12 +92,12 @@ final class CompareCommand implements Callable<Integer> {
         long logStart = 0;
         boolean compacted = false;
         for (ReplicaFiles replica : replicas) {
-            logStart = Math.max(logStart, StoredOffsets.logStart(replica.files()));
-            compacted |= replica.files().compactedTo() > 0;
-            from = Math.max(from, first(replica.files()));
             if (to < 0) {
-                end = Math.min(end, StoredOffsets.highWatermark(replica.files()).orElse(Long.MAX_VALUE));
+                end = Math.min(end, replica.storedHighWatermark().orElse(Long.MAX_VALUE));
             }
+            from = Math.max(from, first(replica.files()));
+            logStart = Math.max(logStart, replica.storedLogStart());
+            compacted |= replica.files().compactedTo() > 0;
         }
         Comparison result = compacted
                 ? new RecordComparison(replicas, Math.max(from, logStart), end).run()
@@ -111,9 +110,10 @@ final class CompareCommand implements Callable<Integer> {
     }
 
     private static Comparison compareBatches(List<ReplicaFiles> replicas, long from, long end) throws IOException {
-        List<Reading> readings = replicas.stream()
-                .map(replica -> new Reading(replica, from, end))
-                .toList();
+        List<Reading> readings = new ArrayList<>();
+        for (ReplicaFiles replica : replicas) {
+            readings.add(new Reading(replica, from, end));
+        }
         String difference = difference(readings);
         Map<String, Object> digests = new LinkedHashMap<>();
         readings.forEach(reading -> digests.put(reading.replica.broker(), reading.digest.value()));

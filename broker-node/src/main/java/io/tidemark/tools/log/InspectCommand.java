@@ -1,6 +1,5 @@
 package io.tidemark.tools.log;
 
-import io.tidemark.broker.storage.directory.StoredOffsets;
 import io.tidemark.broker.storage.io.DamagedLogException;
 import io.tidemark.broker.storage.log.BatchCursor;
 import io.tidemark.broker.storage.log.BatchCursor.Batch;
@@ -67,7 +66,7 @@ final class InspectCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean damaged = false;
-        for (ReplicaFiles replica : options.open()) {
+        for (ReplicaFiles replica : options.selected()) {
             try (PartitionFiles files = replica.files()) {
                 damaged |= show(replica, files);
             }
@@ -104,7 +103,7 @@ final class InspectCommand implements Callable<Integer> {
     }
 
     private static String headline(ReplicaFiles replica, PartitionFiles files) throws IOException {
-        OptionalLong mark = StoredOffsets.highWatermark(files);
+        OptionalLong mark = replica.storedHighWatermark();
         return String.format(
                 "%s: %d segments, %d bytes, high watermark %s, leader epochs %s",
                 replica,

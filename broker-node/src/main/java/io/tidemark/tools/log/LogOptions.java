@@ -44,19 +44,19 @@ final class LogOptions {
 
     private final Disk disk = RealDisk.readOnly();
 
-    /** Opens the selected partition directories, in the order of the options and then of their names. */
-    List<ReplicaFiles> open() throws IOException {
+    /** Returns the selected partition directories, in the order of the options and then of their names. */
+    List<ReplicaFiles> selected() throws IOException {
         List<ReplicaFiles> found = new ArrayList<>();
         for (Path directory : directories) {
             if (PartitionFiles.isPartition(disk, directory)) {
-                found.add(open(directory.toString(), directory));
+                found.add(new ReplicaFiles(directory.toString(), disk, directory));
                 continue;
             }
             String broker = nameOf(directory);
             for (String name : disk.list(directory).stream().sorted().toList()) {
                 Optional<LogName> log = LogFileNames.logOf(disk, directory.resolve(name));
                 if (log.isPresent() && isSelected(log.get())) {
-                    found.add(open(broker, directory.resolve(name)));
+                    found.add(new ReplicaFiles(broker, disk, directory.resolve(name)));
                 }
             }
         }
@@ -65,10 +65,6 @@ final class LogOptions {
             throw new IOException("none of " + directories + " contains " + what);
         }
         return found;
-    }
-
-    private ReplicaFiles open(String broker, Path directory) throws IOException {
-        return new ReplicaFiles(broker, directory.getFileName().toString(), PartitionFiles.open(disk, directory));
     }
 
     private boolean isSelected(LogName log) {

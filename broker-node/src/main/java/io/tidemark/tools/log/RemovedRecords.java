@@ -33,7 +33,6 @@ final class RemovedRecords {
     private long logEnd;
 
     RemovedRecords(PartitionFiles files, long from) throws IOException {
-        // A running broker raises this offset after it has replaced the segments.
         this.settledTo = files.settledTo();
         Map<Long, Long> lastMarkers = new HashMap<>();
         BatchCursor cursor = files.batches(from);
@@ -48,7 +47,7 @@ final class RemovedRecords {
                 }
             }
         }
-        // All segments are open by now. A running broker stores these offsets before it replaces any of them.
+        // A running broker stores these offsets before it replaces any segment.
         this.compactedTo = files.compactedTo();
         this.purgedTo = files.purgedTo();
     }

@@ -1,16 +1,53 @@
 package io.tidemark.tools.log;
 
+import io.tidemark.broker.storage.directory.StoredOffsets;
+import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.PartitionFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.OptionalLong;
 
-/**
- * The files of one replica.
- *
- * @param broker the name of the broker, or the folder if no broker is known
- * @param partition the name of the partition's folder
- */
-record ReplicaFiles(String broker, String partition, PartitionFiles files) {
+/** The files of one replica. They are opened at first use, so a command has only those of one partition open. */
+final class ReplicaFiles {
+    private final String broker;
+    private final Disk disk;
+    private final Path directory;
+    private PartitionFiles files;
+
+    /** @param broker the name of the broker, or the folder if no broker is known */
+    ReplicaFiles(String broker, Disk disk, Path directory) {
+        this.broker = broker;
+        this.disk = disk;
+        this.directory = directory;
+    }
+
+    String broker() {
+        return broker;
+    }
+
+    /** Returns the name of the partition's folder. */
+    String partition() {
+        return directory.getFileName().toString();
+    }
+
+    PartitionFiles files() throws IOException {
+        if (files == null) {
+            files = PartitionFiles.open(disk, directory);
+        }
+        return files;
+    }
+
+    /** Files that were opened before this call may end below the result. */
+    OptionalLong storedHighWatermark() throws IOException {
+        return StoredOffsets.highWatermark(disk, directory);
+    }
+
+    long storedLogStart() throws IOException {
+        return StoredOffsets.logStart(disk, directory);
+    }
+
     @Override
     public String toString() {
-        return partition + " of " + broker;
+        return partition() + " of " + broker;
     }
 }

@@ -27,7 +27,7 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         int damaged = 0;
-        List<ReplicaFiles> replicas = options.open();
+        List<ReplicaFiles> replicas = options.selected();
         for (ReplicaFiles replica : replicas) {
             try (PartitionFiles files = replica.files()) {
                 List<Damage> damage = files.damage();

@@ -61,7 +61,7 @@ class IdempotentProducerTest {
             admin.createTopics(List.of(topic)).all().get();
         }
         cluster.awaitIsr(TOPIC, 0, brokers);
-        // Only one broker need know the topic so far. A consumer waits for the leader, and a raw request does not.
+        // A consumer waits until the leader serves, and a raw request does not.
         assertThat(read()).isEmpty();
     }
 

@@ -24,29 +24,33 @@ public final class PartitionFiles implements AutoCloseable {
     private final Disk disk;
     private final Path directory;
     private final SegmentList segments;
+    private final long settledTo;
 
-    private PartitionFiles(Disk disk, Path directory, SegmentList segments) {
+    private PartitionFiles(Disk disk, Path directory) throws IOException {
         this.disk = disk;
         this.directory = directory;
-        this.segments = segments;
+        // A running broker raises this offset after it has replaced the segments, so it is read before them.
+        this.settledTo = readSettledTo();
+        this.segments = SegmentSnapshot.take(disk, directory);
     }
 
-    /** Finds the segments, each with its present size: what a broker appends later is not read. */
+    /** Opens all segments as they are now: what a broker appends, compacts or deletes later does not show. */
     public static PartitionFiles open(Disk disk, Path directory) throws IOException {
-        return new PartitionFiles(disk, directory, SegmentList.load(disk, directory));
+        return new PartitionFiles(disk, directory);
+    }
+
+    private long readSettledTo() {
+        try {
+            return SettlementFile.storedIn(disk, directory).settledTo();
+        } catch (IOException e) {
+            // The batches can be read without this file. Whoever needs it gets the error from purgedTo.
+            return 0;
+        }
     }
 
     /** True if the directory has at least one segment file. */
     public static boolean isPartition(Disk disk, Path directory) throws IOException {
         return disk.list(directory).stream().anyMatch(name -> Segment.baseOf(name) >= 0);
-    }
-
-    public Disk disk() {
-        return disk;
-    }
-
-    public Path directory() {
-        return directory;
     }
 
     public int segmentCount() {
@@ -68,8 +72,8 @@ public final class PartitionFiles implements AutoCloseable {
     }
 
     /** The offset below which the log has at most one record of each key (G1.30). */
-    public long settledTo() throws IOException {
-        return SettlementFile.storedIn(disk, directory).settledTo();
+    public long settledTo() {
+        return settledTo;
     }
 
     /** The offset below which the log may lack tombstones and markers (G1.30). */

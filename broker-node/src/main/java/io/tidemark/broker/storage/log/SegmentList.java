@@ -45,7 +45,7 @@ final class SegmentList {
         this(disk, directory, new ConcurrentSkipListMap<>());
     }
 
-    /** @param byBase an empty map; a test passes one that counts how often segments are looked up */
+    /** @param byBase holds the segments; a test passes a map that counts how often they are looked up */
     SegmentList(Disk disk, Path directory, NavigableMap<Long, Segment> byBase) {
         this.disk = disk;
         this.directory = directory;
@@ -64,17 +64,13 @@ final class SegmentList {
         return load(disk, directory);
     }
 
-    /** Finds the segments in the directory, and changes nothing. */
-    static SegmentList load(Disk disk, Path directory) throws IOException {
+    private static SegmentList load(Disk disk, Path directory) throws IOException {
         SegmentList segments = new SegmentList(disk, directory);
         for (String name : disk.list(directory)) {
             long base = Segment.baseOf(name);
             if (base >= 0) {
                 int size = Math.toIntExact(disk.size(directory.resolve(name)));
                 segments.byBase.put(base, new Segment(disk, directory, base, size));
-            } else if (SegmentSwap.isDecided(name)) {
-                throw new IOException(directory + " is in the middle of a compaction (" + name
-                        + "): try again if its broker runs, or else start the broker");
             }
         }
         segments.measure();

@@ -9,7 +9,6 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.Batches;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogSettings;
-import io.tidemark.broker.storage.log.PartitionFiles;
 import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.PartitionId;
@@ -138,8 +137,6 @@ class LongNamesTest {
     @ParameterizedTest(name = "{index}")
     @MethodSource("names")
     void toolsFindTheHighWatermark(LogName name) throws IOException {
-        try (PartitionFiles files = PartitionFiles.open(disk, stored(name).directory())) {
-            assertThat(StoredOffsets.highWatermark(files)).hasValue(10);
-        }
+        assertThat(StoredOffsets.highWatermark(disk, stored(name).directory())).hasValue(10);
     }
 }
