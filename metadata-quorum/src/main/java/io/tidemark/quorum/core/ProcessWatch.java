@@ -29,6 +29,7 @@ import java.util.TreeMap;
  * Lost      another within half an interval          Lost as of now: they had queued together
  * Lost      a later one                              Doubted
  * Lost      two refusals and an interval of silence  Gone: fence it
+ * Lost      two refusals, and the broker has hung up Gone: fence it
  * Doubted   connected                                Open
  * Doubted   refused, failed                          Doubted, again after a second
  * Gone      heartbeat                                Doubted
@@ -39,11 +40,17 @@ import java.util.TreeMap;
  * at a busy controller. Two heartbeats at their usual interval come from a live process behind a firewall that refuses
  * connections. In Trying and Doubted, only the session timer notices a death.
  *
+ * <p>A broker has hung up if the connection with its heartbeats has ended since the last of them. Both directions have
+ * then failed at once, so no further heartbeat is awaited, and the attempts to connect follow each other faster.
+ *
  * <p>Not thread-safe; its owner serializes the calls. Times are monotonic.
  */
 public final class ProcessWatch {
     /** Delay between two attempts to connect while a death may show, milliseconds. */
     static final long RETRY_MS = 100;
+
+    /** The same delay if the broker has hung up. */
+    static final long QUICK_RETRY_MS = 20;
     /** Delay between two attempts to connect at other times, milliseconds. */
     static final long SLOW_RETRY_MS = 1_000;
 
@@ -104,6 +111,7 @@ public final class ProcessWatch {
         State state = new State.Trying("not connected yet");
         boolean attemptUnderWay;
         boolean mustAsk;
+        boolean hungUp;
         MonoTime lastAttempt;
         MonoTime nextAttempt;
 
@@ -112,6 +120,10 @@ public final class ProcessWatch {
             this.endpoint = endpoint;
             this.lastAttempt = now;
             this.nextAttempt = now;
+        }
+
+        long retryMs() {
+            return hungUp ? QUICK_RETRY_MS : RETRY_MS;
         }
 
         void retry(MonoTime at) {
@@ -152,7 +164,7 @@ public final class ProcessWatch {
         align(image, now, orders);
         List<BrokerRef> gone = new ArrayList<>();
         for (Watched one : watched.values()) {
-            if (one.state instanceof State.Lost lost && isGone(lost, now)) {
+            if (one.state instanceof State.Lost lost && isGone(one, lost, now)) {
                 one.state = new State.Gone();
                 gone.add(one.broker);
             }
@@ -175,17 +187,21 @@ public final class ProcessWatch {
         return !one.attemptUnderWay && !(one.state instanceof State.Open) && !(one.state instanceof State.Gone);
     }
 
-    private boolean isGone(State.Lost lost, MonoTime now) {
-        return lost.refusals() >= REFUSALS && now.since(lost.since()) >= silenceMs(lost);
+    private boolean isGone(Watched one, State.Lost lost, MonoTime now) {
+        return lost.refusals() >= REFUSALS && now.since(lost.since()) >= silenceMs(one, lost);
     }
 
-    private long silenceMs(State.Lost lost) {
+    private long silenceMs(Watched one, State.Lost lost) {
+        if (one.hungUp) {
+            return 0;
+        }
         return lost.heard() != null ? 2 * intervalMs : intervalMs;
     }
 
     private void forgiveLateness(MonoTime now) {
         if (now.since(lastStep) - tickMs > patienceMs) {
             for (Watched one : watched.values()) {
+                one.hungUp = false;
                 if (one.state instanceof State.Lost lost) {
                     one.state = new State.Lost(now, lost.heard() == null ? null : now, 0);
                 } else if (one.state instanceof State.Open open && open.asked() != null) {
@@ -226,7 +242,7 @@ public final class ProcessWatch {
                 next = earlier(next, one.nextAttempt);
             }
             if (one.state instanceof State.Lost lost && lost.refusals() >= REFUSALS) {
-                next = earlier(next, lost.since().plus(silenceMs(lost)));
+                next = earlier(next, lost.since().plus(silenceMs(one, lost)));
             }
         }
         return next;
@@ -261,7 +277,7 @@ public final class ProcessWatch {
                     one.state = new State.Lost(now, null, 0);
                     // At once, but not right after the last attempt: a listener that accepts and closes must not cause
                     // a busy loop.
-                    one.retry(later(now, one.lastAttempt.plus(RETRY_MS)));
+                    one.retry(later(now, one.lastAttempt.plus(one.retryMs())));
                 }
             }
             case ANSWERED -> {
@@ -278,11 +294,23 @@ public final class ProcessWatch {
         } else if (one.state instanceof State.Lost lost) {
             one.state = new State.Lost(lost.since(), lost.heard(), lost.refusals() + 1);
         }
-        one.retry(now.plus(one.state instanceof State.Lost ? RETRY_MS : SLOW_RETRY_MS));
+        one.retry(now.plus(one.state instanceof State.Lost ? one.retryMs() : SLOW_RETRY_MS));
     }
 
     private static MonoTime later(MonoTime left, MonoTime right) {
         return left.compareTo(right) >= 0 ? left : right;
+    }
+
+    /** Handles the abrupt end of the connection with that broker's heartbeats. */
+    public void hungUp(int brokerId) {
+        Watched one = watched.get(brokerId);
+        if (one == null) {
+            return;
+        }
+        one.hungUp = true;
+        if (one.state instanceof State.Lost) {
+            one.nextAttempt = earlier(one.nextAttempt, one.lastAttempt.plus(QUICK_RETRY_MS));
+        }
     }
 
     /** Handles a heartbeat of the registered incarnation. */
@@ -291,6 +319,7 @@ public final class ProcessWatch {
         if (one == null || !one.broker.equals(broker)) {
             return;
         }
+        one.hungUp = false;
         if (one.state instanceof State.Open open && !open.confirmed()) {
             one.state = new State.Open(true, open.asked(), open.answered());
         } else if (one.state instanceof State.Lost lost && lost.heard() == null) {

@@ -266,6 +266,12 @@ final class BrokerConnections implements AutoCloseable {
         manners.forgetAll();
     }
 
+    /** Called, on any thread, when the connection with that broker's heartbeats has ended abruptly. */
+    void hungUp(int brokerId) {
+        decisions.hungUp(brokerId);
+        selector.wakeup();
+    }
+
     /** Returns a line for each broker with which TLS fails. May be called on any thread. */
     List<String> warnings() {
         return manners.warnings();

@@ -199,6 +199,13 @@ public final class CoreDecisions implements DecisionMaker {
     }
 
     @Override
+    public void hungUp(int brokerId) {
+        synchronized (liveness) {
+            processes.hungUp(brokerId);
+        }
+    }
+
+    @Override
     public Map<Integer, String> fastPathOff() {
         synchronized (liveness) {
             return processes.fastPathOff();

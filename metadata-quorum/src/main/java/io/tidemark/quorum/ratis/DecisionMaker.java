@@ -70,6 +70,9 @@ public interface DecisionMaker {
     /** Reports an event of a connection that {@link #watch} ordered in that term. */
     void connection(long term, BrokerRef broker, ProcessWatch.Event event, MonoTime now);
 
+    /** Reports that the connection with that broker's heartbeats has ended abruptly. */
+    default void hungUp(int brokerId) {}
+
     /** Returns the brokers whose death only the session timeout would show, each with the reason. */
     Map<Integer, String> fastPathOff();
 

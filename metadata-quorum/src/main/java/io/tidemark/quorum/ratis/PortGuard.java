@@ -75,13 +75,15 @@ final class PortGuard implements ServerInterceptor {
      *
      * @param identity empty for a plain port
      */
-    static Parameters parameters(Optional<NodeIdentity> identity, RatisSyncs syncs) {
+    static Parameters parameters(Optional<NodeIdentity> identity, RatisSyncs syncs, Hangups hangups) {
         Parameters parameters = RatisProperties.parameters(identity);
         PortGuard guard = new PortGuard(identity.isPresent());
         CommitBound bound = new CommitBound();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, services) -> {
             builder.protocolNegotiator(identity.isPresent() ? new Handshakes(identity.get()) : new FirstBytes());
-            return builder.intercept(guard)
+            // The first interceptor is called last, so it sees only what the guard allows.
+            return builder.intercept(hangups)
+                    .intercept(guard)
                     .intercept(bound)
                     .intercept(syncs.beforeAnswers())
                     .maxInboundMessageSize(MAX_REQUEST_BYTES)

@@ -44,6 +44,7 @@ public final class QuorumServer implements AutoCloseable {
     private final BrokerConnections brokers;
     private final Snapshotter snapshotter;
     private final SilentMembers silentMembers;
+    private final Succession succession;
 
     private QuorumServer(QuorumSettings settings, DecisionMaker decisions, NodeClock clock, FatalHandler fatal)
             throws IOException {
@@ -74,11 +75,12 @@ public final class QuorumServer implements AutoCloseable {
         }
         boolean forming = QuorumStorage.begin(settings.directory()) && !joining;
         machine.recovery(RecoveryFile.read(RecoveryFile.in(settings.directory())));
+        Hangups hangups = new Hangups();
         server = RaftServer.newBuilder()
                 .setServerId(RatisProperties.peerId(settings.nodeId()))
                 .setGroup(group)
                 .setProperties(RatisProperties.server(settings, forming ? votersBefore() : 0))
-                .setParameters(PortGuard.parameters(settings.security().identity(), syncs))
+                .setParameters(PortGuard.parameters(settings.security().identity(), syncs, hangups))
                 .setStateMachine(machine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
@@ -99,6 +101,8 @@ public final class QuorumServer implements AutoCloseable {
         brokers = new BrokerConnections(machine, division.getInfo(), decisions, clock, duties::submit, settings);
         snapshotter = new Snapshotter(machine, server, group.getGroupId(), clock, history, settings);
         silentMembers = new SilentMembers(division, clock, settings.electionTimeoutMinMs());
+        succession = new Succession(division, settings.electionTimeoutMinMs());
+        hangups.reportTo(brokers::hungUp, succession::hungUp);
         if (joining) {
             join.enter();
             QuorumStorage.takesPart(settings.directory());
@@ -255,6 +259,7 @@ public final class QuorumServer implements AutoCloseable {
     }
 
     private void stop() throws IOException {
+        succession.close();
         silentMembers.close();
         server.close();
         machine.close();

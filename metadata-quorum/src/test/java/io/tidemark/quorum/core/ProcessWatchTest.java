@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the table of {@link ProcessWatch} row by row (B5). */
 @Tag("core")
@@ -299,5 +301,46 @@ class ProcessWatchTest {
         pass(200, Event.REFUSED);
         watch.activate(now);
         assertThat(pass(INTERVAL - 1, Event.REFUSED)).startsWith(connect(1)).doesNotContain(fence(one));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void brokerThatHasHungUpIsFencedAtTheSecondRefusal(int place) {
+        open();
+        List<Runnable> events = new ArrayList<>(List.of(() -> happens(Event.CLOSED), () -> pass(1, Event.REFUSED)));
+        events.add(place, () -> watch.hungUp(1));
+        events.forEach(Runnable::run);
+
+        assertThat(pass(ProcessWatch.QUICK_RETRY_MS, Event.REFUSED)).containsExactly(connect(1));
+        assertThat(watch.nextStep()).isLessThanOrEqualTo(now);
+        assertThat(watch.step(c.image, now)).containsExactly(fence(one));
+    }
+
+    @Test
+    void hangUpWithoutRefusalsProvesNothing() {
+        open();
+        watch.hungUp(1);
+        watch.hungUp(7);
+        assertThat(pass(1_000, null)).isEmpty();
+        happens(Event.CLOSED);
+        assertThat(pass(1_000, Event.CONNECTED)).containsExactly(connect(1));
+    }
+
+    @Test
+    void heartbeatUndoesAHangUp() {
+        open();
+        watch.hungUp(1);
+        beat();
+        happens(Event.CLOSED);
+        assertThat(pass(INTERVAL - 1, Event.REFUSED)).doesNotContain(fence(one));
+    }
+
+    @Test
+    void pausedControllerForgetsAHangUp() {
+        open();
+        watch.hungUp(1);
+        happens(Event.CLOSED);
+        now = now.plus(SESSION);
+        assertThat(pass(INTERVAL, Event.REFUSED)).doesNotContain(fence(one));
     }
 }

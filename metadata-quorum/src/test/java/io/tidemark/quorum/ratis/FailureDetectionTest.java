@@ -2,11 +2,13 @@ package io.tidemark.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.config.QuorumRpc;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord.BrokerFenced;
+import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.quorum.core.ControllerSettings;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -45,12 +48,15 @@ class FailureDetectionTest {
     private HarnessClient client;
 
     private void start(int controllers, long sessionMs) {
+        start(controllers, sessionMs, 3 * FakeBroker.INTERVAL_MS, QuorumHarness.RPC);
+    }
+
+    private void start(int controllers, long sessionMs, long intervalMs, QuorumRpc rpc) {
         quorum = new QuorumHarness(
                 folder,
                 controllers,
-                clusterId -> new CoreDecisions(
-                        new ControllerSettings(clusterId, 1, 1), sessionMs, 3 * FakeBroker.INTERVAL_MS),
-                QuorumHarness.RPC,
+                clusterId -> new CoreDecisions(new ControllerSettings(clusterId, 1, 1), sessionMs, intervalMs),
+                rpc,
                 new NodeClock() {
                     @Override
                     public WallTime wall() {
@@ -135,6 +141,30 @@ class FailureDetectionTest {
                 .as("its session ended with the fence, so an empty replacement disk need not wait for it")
                 .isEqualTo(ErrorCode.NONE);
         awaitUnfenced(replacement);
+    }
+
+    @Test
+    void noHeartbeatIsAwaitedFromAProcessThatHasHungUp() throws Exception {
+        start(1, NEVER_MS, NEVER_MS / 4, QuorumRpc.GRPC);
+        FakeBroker killed = running(1);
+        FakeBroker silent = running(2);
+        silent.kill();
+        killed.endHeartbeats();
+        QuorumServer leader = quorum.leader();
+
+        try (PortCaller heartbeats = new PortCaller(quorum.voters().get(0), null)) {
+            QuorumQuery last =
+                    new QuorumQuery.Heartbeat(1, killed.epoch(), leader.image().index(), false, false);
+            assertThat(heartbeats
+                            .open(RaftClientProtocolServiceGrpc.getUnorderedMethod())
+                            .send(PortMessages.to(quorum, leader.nodeId()).read(last))
+                            .isOk())
+                    .isTrue();
+            killed.kill();
+        }
+
+        assertThat(awaitFence(killed).cause().reason()).isEqualTo(GONE);
+        assertThat(fences(silent.id)).isEmpty();
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 
 /** Simulates a broker process as controllers see it: a registration, heartbeats, and a listener that may answer. */
 final class FakeBroker implements AutoCloseable {
@@ -200,6 +201,12 @@ final class FakeBroker implements AutoCloseable {
     void pause() {
         silent = true;
         mute = true;
+    }
+
+    /** Returns when the last heartbeat has been answered. */
+    void endHeartbeats() {
+        beats.shutdown();
+        Awaitility.await("the last heartbeat").atMost(QuorumHarness.PATIENCE).until(beats::isTerminated);
     }
 
     void resume() {

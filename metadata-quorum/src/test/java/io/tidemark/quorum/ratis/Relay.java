@@ -35,6 +35,11 @@ final class Relay implements AutoCloseable {
         generation.incrementAndGet();
     }
 
+    /** Closes the present connections, as the kernel does for a caller that has died. */
+    void hangUp() {
+        sockets.forEach(Relay::close);
+    }
+
     private void accept() {
         while (!listener.isClosed()) {
             try {

@@ -7,7 +7,9 @@ import io.tidemark.model.metadata.QuorumCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A controller's machine vanishes without closing its connections, and the controller returns on another one. */
+/** A controller vanishes: with its machine, which closes no connection, or as a process, whose connections end at once. */
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
 class VanishedControllerTest {
@@ -25,6 +27,7 @@ class VanishedControllerTest {
 
     private final Map<Integer, Relay> relays = new HashMap<>();
     private QuorumHarness quorum;
+    private boolean timersOfRatisRun = true;
 
     @BeforeEach
     void start() {
@@ -42,7 +45,7 @@ class VanishedControllerTest {
                 usual.directory(),
                 usual.rpc(),
                 usual.electionTimeoutMinMs(),
-                usual.electionTimeoutMaxMs(),
+                timersOfRatisRun ? usual.electionTimeoutMaxMs() : Integer.MAX_VALUE / 2,
                 usual.snapshotIntervalMs(),
                 usual.snapshotBytes(),
                 usual.segmentBytes(),
@@ -87,6 +90,62 @@ class VanishedControllerTest {
         quorum.startNode(moved);
         assertThat(quorum.leader().nodeId()).isEqualTo(candidate);
         assertThat(quorum.converged().nextProducerId()).isEqualTo(ScriptedDecisions.BLOCK);
+    }
+
+    @Test
+    void followerStandsForElectionAfterTheLeaderHasHungUp() {
+        List<QuorumServer> followers = followersWithoutTimers();
+        QuorumServer leader = quorum.leader();
+        long term = termOf(leader);
+
+        followers.forEach(follower -> relays.get(follower.nodeId()).silence());
+        quorum.kill(leader.nodeId());
+        followers.forEach(follower -> relays.get(follower.nodeId()).hangUp());
+
+        Awaitility.await("a new term")
+                .atMost(QuorumHarness.PATIENCE)
+                .until(() -> followers.stream().allMatch(follower -> termOf(follower) > term));
+    }
+
+    @Test
+    void followerThatAloneHasLostTheLeaderBeginsNoTerm() throws IOException {
+        QuorumServer cutOff = followersWithoutTimers().get(0);
+        long term = termOf(cutOff);
+
+        relays.get(cutOff.nodeId()).close();
+        awaitIdleEntry();
+
+        assertThat(termOf(cutOff)).isEqualTo(term);
+    }
+
+    /** Restarts the followers such that only {@link Succession} lets them stand for election. */
+    private List<QuorumServer> followersWithoutTimers() {
+        int leader = quorum.leader().nodeId();
+        List<Integer> others =
+                relays.keySet().stream().filter(id -> id != leader).sorted().toList();
+        timersOfRatisRun = false;
+        for (int id : others) {
+            quorum.kill(id);
+            quorum.startNode(id);
+            quorum.order(new QuorumCommand.AllocateProducerIds(1, 1));
+            quorum.converged();
+        }
+        // The shorter timeout for the first election is over by then.
+        awaitIdleEntry();
+        QuorumServer active = quorum.leader();
+        return quorum.servers().stream().filter(server -> server != active).toList();
+    }
+
+    /** A leader writes an empty entry after some seconds without others. */
+    private void awaitIdleEntry() {
+        long index = quorum.order(new QuorumCommand.AllocateProducerIds(1, 1)).index();
+        Awaitility.await("an empty entry")
+                .atMost(QuorumHarness.PATIENCE)
+                .until(() -> quorum.leader().image().tip() > index);
+    }
+
+    private static long termOf(QuorumServer server) {
+        return server.division().getInfo().getCurrentTerm();
     }
 
     /** The other controllers commit an entry meanwhile. */

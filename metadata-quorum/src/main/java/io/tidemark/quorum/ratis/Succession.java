@@ -1,0 +1,150 @@
+package io.tidemark.quorum.ratis;
+
+import io.tidemark.node.Threads;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.ProtoUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a follower stand for election after the least election timeout, if the active controller has hung up and stays
+ * silent. Ratis alone takes up to twice its random timeout, because it looks only when a whole one has passed.
+ *
+ * <p>The follower first asks for pre-votes, as Ratis would. So it cannot depose a leader that the majority still hears.
+ * Whenever this class gives up, the timer of Ratis remains.
+ */
+final class Succession implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+
+    /** The followers take turns by their ids, so that they do not split the vote. */
+    private static final long TURN_MS = 100;
+
+    private final RaftServer.Division division;
+    private final long timeoutMs;
+    private final ScheduledThreadPoolExecutor thread;
+
+    /** A leader has several calls, which end together. */
+    private final AtomicBoolean waiting = new AtomicBoolean();
+
+    Succession(RaftServer.Division division, long electionTimeoutMinMs) {
+        this.division = division;
+        this.timeoutMs = electionTimeoutMinMs;
+        this.thread = new ScheduledThreadPoolExecutor(
+                1,
+                Threads.daemon("controller-" + division.getId() + "-succession"),
+                new ThreadPoolExecutor.DiscardPolicy());
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /** May be called on any thread. */
+    void hungUp(RaftPeerId leader) {
+        if (!leader.equals(division.getInfo().getLeaderId()) || !waiting.compareAndSet(false, true)) {
+            return;
+        }
+        long turn = otherFollowers(leader).stream()
+                .filter(other -> other.toString().compareTo(division.getId().toString()) < 0)
+                .count();
+        // The others refuse so early, but the connections to them are then open when it counts.
+        thread.execute(() -> wouldWin(leader));
+        thread.schedule(() -> standIfSilent(leader), timeoutMs + turn * TURN_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void standIfSilent(RaftPeerId leader) {
+        waiting.set(false);
+        try {
+            if (isSilent(leader) && wouldWin(leader) && isSilent(leader)) {
+                LOG.info("controller {} has hung up and stays silent: standing for election", leader);
+                // Ratis takes this as the leader's wish, and refuses it if another term has begun meanwhile.
+                division.getRaftServer()
+                        .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                                .setServerRequest(header(leader, division.getId()))
+                                .setLeaderLastEntry(lastEntry())
+                                .build());
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.info("cannot stand for election early: {}", e.toString());
+        }
+    }
+
+    private boolean isSilent(RaftPeerId leader) {
+        ServerRpcProto heard =
+                division.getInfo().getRoleInfoProto().getFollowerInfo().getLeaderInfo();
+        return leader.equals(division.getInfo().getLeaderId()) && heard.getLastRpcElapsedTimeMs() >= timeoutMs;
+    }
+
+    /** False during a change of the members, which needs two majorities. */
+    private boolean wouldWin(RaftPeerId leader) {
+        RaftConfiguration members = division.getRaftConf();
+        int needed = members.getCurrentPeers().size() / 2;
+        return members.getPreviousPeers().isEmpty()
+                && members.getPeer(division.getId()) != null
+                && otherFollowers(leader).stream()
+                                .filter(this::wouldVote)
+                                .limit(needed)
+                                .count()
+                        == needed;
+    }
+
+    private boolean wouldVote(RaftPeerId other) {
+        try {
+            return division.getRaftServer()
+                    .getServerRpc()
+                    .requestVote(RequestVoteRequestProto.newBuilder()
+                            .setServerRequest(header(division.getId(), other))
+                            .setCandidateTerm(division.getInfo().getCurrentTerm())
+                            .setCandidateLastEntry(lastEntry())
+                            .setPreVote(true)
+                            .build())
+                    .getServerReply()
+                    .getSuccess();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("controller {} gives no pre-vote", other, e);
+            return false;
+        }
+    }
+
+    private List<RaftPeerId> otherFollowers(RaftPeerId leader) {
+        return division.getRaftConf().getCurrentPeers().stream()
+                .map(RaftPeer::getId)
+                .filter(id -> !id.equals(leader) && !id.equals(division.getId()))
+                .toList();
+    }
+
+    private TermIndexProto lastEntry() throws IOException {
+        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+        if (last == null) {
+            throw new IOException("the log has no entry after its snapshot");
+        }
+        return last.toProto();
+    }
+
+    private RaftRpcRequestProto header(RaftPeerId from, RaftPeerId to) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(from.toByteString())
+                .setReplyId(to.toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                        division.getMemberId().getGroupId()))
+                .build();
+    }
+
+    /** Does not interrupt the thread, which may be storing a vote. */
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}
