@@ -7,6 +7,7 @@ import io.tidemark.node.DiskReserve;
 import io.tidemark.node.FileWarnings;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.Rehearsal;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -32,6 +33,7 @@ public final class BrokerMain {
             FileWarnings.check(file, config.security());
             NodeDirectory node = NodeDirectory.open(config.directory(), config.nodeId());
             DataPathClasses.load();
+            Rehearsal.begin();
             Broker broker = new Broker(config, node, config.rpc(), BrokerMain::halt);
             Runtime.getRuntime()
                     .addShutdownHook(new Thread(

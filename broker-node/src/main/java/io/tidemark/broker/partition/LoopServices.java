@@ -23,6 +23,11 @@ public interface LoopServices {
     /** Runs {@code task} on this loop, in the order of the calls. May be called on any thread. */
     void post(Runnable task);
 
+    LogCreations creations();
+
+    /** Called in a turn in which a partition may get another role or leader. */
+    void rosterChanged();
+
     /** Runs {@code task} at {@code atMs}, monotonic milliseconds. */
     Timer at(long atMs, Runnable task);
 

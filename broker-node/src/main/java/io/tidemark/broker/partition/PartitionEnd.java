@@ -78,6 +78,7 @@ final class PartitionEnd {
         work.stop();
         partition.wantNothing();
         outOfService = problem.toString();
+        loop.rosterChanged();
         if (problem instanceof IOException disk && !(problem instanceof DamagedLogException)) {
             loop.ports().logs().failed(name, disk);
         } else if (stage == Stage.HERE) {

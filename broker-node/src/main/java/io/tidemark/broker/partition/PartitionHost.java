@@ -105,10 +105,19 @@ public final class PartitionHost {
         LogStore logs = loop.ports().logs();
         OpenedLog[] opened = new OpenedLog[1];
         host.work.hold();
-        logs.whenFree(name, id, host.work.elsewhere(() -> opened[0] = logs.create(name, id, settings.log()), () -> {
+        LogCreations creations = loop.creations();
+        WorkOrder.Blocking create = () -> {
+            try {
+                opened[0] = logs.create(name, id, settings.log());
+            } finally {
+                loop.post(creations::ended);
+            }
+        };
+        Runnable begin = host.work.elsewhere(create, () -> {
             partition.opened(opened[0]);
             return null;
-        }));
+        });
+        logs.whenFree(name, id, () -> loop.post(() -> creations.add(begin)));
         return host;
     }
 
@@ -257,6 +266,7 @@ public final class PartitionHost {
 
             @Override
             public ReplicaEvent run() {
+                partition.loop().rosterChanged();
                 return !replica().beginsEpoch(changed.state()) || writer.allCounts(this) ? changed : null;
             }
         });

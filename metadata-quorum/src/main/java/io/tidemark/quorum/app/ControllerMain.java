@@ -10,6 +10,7 @@ import io.tidemark.node.FileWarnings;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.Rehearsal;
 import io.tidemark.node.Threads;
 import io.tidemark.quorum.ratis.FatalHandler;
 import java.io.IOException;
@@ -60,6 +61,7 @@ public final class ControllerMain {
         // Producers wait for the first leader change, which would load these classes.
         EarlyClasses.load(PartitionId.class, "io.tidemark.model.");
         EarlyClasses.load(ControllerMain.class, "io.tidemark.quorum.core.", "io.tidemark.quorum.ratis.");
+        Rehearsal.begin();
         ControllerNode node;
         try {
             node = ControllerNode.start(config, directory, FatalHandler.halt(FAILED));

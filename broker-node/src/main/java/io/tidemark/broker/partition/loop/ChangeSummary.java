@@ -44,17 +44,18 @@ final class ChangeSummary {
         if (all <= FEW) {
             return Optional.empty();
         }
-        Map<Change, List<String>> names = new EnumMap<>(Change.class);
+        Map<Change, List<PartitionId>> ids = new EnumMap<>(Change.class);
         for (PartitionState state : changes.changed()) {
-            names.computeIfAbsent(change(before.partition(state.id()), state, broker), kind -> new ArrayList<>())
-                    .add(name(after, state.id()));
+            ids.computeIfAbsent(change(before.partition(state.id()), state, broker), kind -> new ArrayList<>())
+                    .add(state.id());
         }
         for (PartitionId id : changes.removed()) {
-            names.computeIfAbsent(Change.REMOVED, kind -> new ArrayList<>()).add(name(before, id));
+            ids.computeIfAbsent(Change.REMOVED, kind -> new ArrayList<>()).add(id);
         }
         return Optional.of(all + " partitions of this broker changed: "
-                + names.entrySet().stream()
-                        .map(entry -> entry.getKey().words + " " + some(entry.getValue()))
+                + ids.entrySet().stream()
+                        .map(entry -> entry.getKey().words + " "
+                                + some(entry.getValue(), entry.getKey() == Change.REMOVED ? before : after))
                         .collect(Collectors.joining(", ")));
     }
 
@@ -75,9 +76,9 @@ final class ChangeSummary {
         return image.topic(id.topicId()).name() + "-" + id.partition();
     }
 
-    private static String some(List<String> names) {
-        return names.size() + " ("
-                + names.stream().limit(NAMED).collect(Collectors.joining(", "))
-                + (names.size() > NAMED ? ", ...)" : ")");
+    private static String some(List<PartitionId> ids, ClusterImage image) {
+        return ids.size() + " ("
+                + ids.stream().limit(NAMED).map(id -> name(image, id)).collect(Collectors.joining(", "))
+                + (ids.size() > NAMED ? ", ...)" : ")");
     }
 }

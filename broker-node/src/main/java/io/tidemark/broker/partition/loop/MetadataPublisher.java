@@ -9,11 +9,15 @@ import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.LocalChanges;
 import io.tidemark.model.metadata.PartitionState;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -84,9 +88,7 @@ public final class MetadataPublisher implements MetadataWaiter {
                 }
             });
         }
-        for (PartitionState state : changes.changed()) {
-            publish(state, after);
-        }
+        publishChanged(changes, after);
         for (PartitionState state : changes.eligibility()) {
             PartitionLoop loop = partitions.loopOf(state.id());
             ReplicaEvent.EligibilityChanged event =
@@ -115,20 +117,29 @@ public final class MetadataPublisher implements MetadataWaiter {
         complete(after.index());
     }
 
-    private void publish(PartitionState state, ClusterImage after) {
-        PartitionLoop loop = partitions.loopOf(state.id());
-        String topic = after.topic(state.id().topicId()).name();
-        LogName name = new LogName(topic, state.id().partition());
-        TopicSettings settings = settingsOf(state, after);
-        ReplicaEvent.MetadataChanged event =
-                new ReplicaEvent.MetadataChanged(state, viewOf(state, after), after.index());
-        loop.post(() -> {
-            PartitionHost host = loop.host(state.id());
-            if (host == null) {
-                host = loop.create(state.id(), name, settings, replicaSettings);
-            }
-            host.metadata(event, settings);
-        });
+    private void publishChanged(LocalChanges changes, ClusterImage after) {
+        Map<TopicId, TopicSettings> topics = new HashMap<>();
+        Map<List<Integer>, Map<Integer, BrokerView>> views = new HashMap<>();
+        Map<PartitionLoop, List<Runnable>> tasks = new LinkedHashMap<>();
+        for (PartitionState state : changes.changed()) {
+            PartitionLoop loop = partitions.loopOf(state.id());
+            LogName name = new LogName(
+                    after.topic(state.id().topicId()).name(), state.id().partition());
+            TopicSettings settings = topics.computeIfAbsent(state.id().topicId(), id -> settingsOf(state, after));
+            ReplicaEvent.MetadataChanged event = new ReplicaEvent.MetadataChanged(
+                    state, views.computeIfAbsent(state.replicas(), ids -> viewOf(state, after)), after.index());
+            tasks.computeIfAbsent(loop, first -> new ArrayList<>()).add(() -> apply(loop, name, settings, event));
+        }
+        // Together, because the work that they begin would slow this thread down.
+        tasks.forEach(PartitionLoop::postAll);
+    }
+
+    private void apply(PartitionLoop loop, LogName name, TopicSettings settings, ReplicaEvent.MetadataChanged event) {
+        PartitionHost host = loop.host(event.state().id());
+        if (host == null) {
+            host = loop.create(event.state().id(), name, settings, replicaSettings);
+        }
+        host.metadata(event, settings);
     }
 
     private TopicSettings settingsOf(PartitionState state, ClusterImage after) {
@@ -150,7 +161,7 @@ public final class MetadataPublisher implements MetadataWaiter {
                 views.put(id, new BrokerView(id, broker.epoch(), broker.active(), broker.rack()));
             }
         }
-        return views;
+        return Collections.unmodifiableMap(views);
     }
 
     private void complete(long index) {

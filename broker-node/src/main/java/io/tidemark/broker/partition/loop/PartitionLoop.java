@@ -2,6 +2,7 @@ package io.tidemark.broker.partition.loop;
 
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.partition.Fetchers;
+import io.tidemark.broker.partition.LogCreations;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *   2. runs the timers that are due
  *   3. writes all batches staged since the last turn, with one gathering write per partition
  *   4. runs the tasks of {@link #atTurnEnd}: waiting fetches are answered; back to step 3 if they staged something
- *   5. starts the syncs of all these writes, so that they can share one commit of the file system
+ *   5. starts the syncs of all these writes, so that they can share one commit of the file system; creates new logs
  *   6. lets the followers send their next fetches
  * </pre>
  *
@@ -117,6 +118,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
     private final Slices slices = new Slices(this);
+    private final LogCreations creations = new LogCreations();
     private final Tally tally = new Tally();
     /** What was counted for each topic that has, or lately had, a partition on this loop. */
     private final Map<String, Tally> topicTallies = new HashMap<>();
@@ -128,6 +130,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private volatile Waker waker = new ByHand();
     private volatile Thread thread;
     private long nextToken;
+    private long roster;
     /** Number of cancelled timers in the queue. */
     private int cancelled;
 
@@ -176,6 +179,12 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         waker.wake();
     }
 
+    /** Like {@link #post}. No other task comes between these. */
+    void postAll(List<Runnable> tasks) {
+        posted.addAll(tasks);
+        waker.wake();
+    }
+
     /** Runs {@code task} now if the caller is on this loop, else posts it. May be called on any thread. */
     public void execute(Runnable task) {
         if (waker.inLoop()) {
@@ -207,6 +216,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     @Override
     public PartitionPorts ports() {
         return ports;
+    }
+
+    @Override
+    public LogCreations creations() {
+        return creations;
     }
 
     @Override
@@ -250,9 +264,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
      * loop only.
      */
     public Map<String, Tally> topicTallies(Set<String> elsewhere) {
-        Set<String> hosted =
-                hosts.values().stream().map(host -> host.name().topic()).collect(Collectors.toSet());
-        topicTallies.keySet().removeIf(topic -> !hosted.contains(topic) && !elsewhere.contains(topic));
+        if (!elsewhere.containsAll(topicTallies.keySet())) {
+            Set<String> hosted =
+                    hosts.values().stream().map(host -> host.name().topic()).collect(Collectors.toSet());
+            topicTallies.keySet().removeIf(topic -> !hosted.contains(topic) && !elsewhere.contains(topic));
+        }
         Map<String, Tally> copies = new HashMap<>();
         topicTallies.forEach((topic, counts) -> copies.put(topic, counts.copy()));
         return copies;
@@ -295,6 +311,16 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         return hosts.values();
     }
 
+    /** Returns a number that grows whenever a partition comes, goes, fails or has applied metadata. */
+    public long roster() {
+        return roster;
+    }
+
+    @Override
+    public void rosterChanged() {
+        roster++;
+    }
+
     /** Hosts a partition whose log was recovered at start. */
     public void recovered(
             PartitionId id, LogName name, TopicSettings settings, ReplicaSettings replicaSettings, OpenedLog opened) {
@@ -308,6 +334,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     private PartitionHost add(PartitionHost host) {
         hosts.put(host.id(), host);
+        rosterChanged();
         return host;
     }
 
@@ -317,6 +344,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
      */
     public void remove(PartitionHost host, Removal removal) {
         hosts.remove(host.id(), host);
+        rosterChanged();
         leaving.add(host);
         host.remove(removal, () -> leaving.remove(host));
     }
@@ -430,6 +458,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         while (!dueSyncs.isEmpty()) {
             ports.syncs().execute(dueSyncs.remove());
         }
+        creations.beginDue();
         fetchers.endOfTurn(now);
         slices.turnEnded();
         if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty() || !dueSyncs.isEmpty()) {

@@ -15,6 +15,17 @@ public record LogName(String topic, int partition) implements Comparable<LogName
         return name.toString().equals(directoryName) ? Optional.of(name) : Optional.empty();
     }
 
+    /** Written by hand for the reason given at {@link io.tidemark.model.TopicId#equals}. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof LogName name && partition == name.partition && topic.equals(name.topic);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * topic.hashCode() + partition;
+    }
+
     @Override
     public int compareTo(LogName other) {
         int byTopic = topic.compareTo(other.topic);

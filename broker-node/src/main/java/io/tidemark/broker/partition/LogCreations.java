@@ -1,0 +1,43 @@
+package io.tidemark.broker.partition;
+
+import java.util.ArrayDeque;
+
+/**
+ * Paces the creation of the logs of one loop. Creating a log is mostly work for the processor, so thousands at once would
+ * starve the loop. Here the loop begins a few in each turn: if it falls behind, the other threads run out of work. A large
+ * topic starts slowly, since the answer to its creation is being written. Called on the partition loop only.
+ */
+public final class LogCreations {
+    /** Syncs that run at once share the commits of the file system's journal. */
+    static final int MOST = 16;
+
+    /** With more logs waiting than this, one more may run for every {@link #STEP} that have ended. */
+    static final int MANY = 100;
+
+    static final int STEP = 16;
+
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private int running;
+
+    /** Counts since the last time that there was nothing to do. */
+    private int ended;
+
+    /** @param begin starts the work on another thread; {@link #ended} must follow, whatever the outcome */
+    void add(Runnable begin) {
+        waiting.add(begin);
+    }
+
+    void ended() {
+        running--;
+        ended = running == 0 && waiting.isEmpty() ? 0 : ended + 1;
+    }
+
+    /** Called once in each turn. */
+    public void beginDue() {
+        int limit = waiting.size() > MANY ? Math.min(MOST, 1 + ended / STEP) : MOST;
+        while (running < limit && !waiting.isEmpty()) {
+            running++;
+            waiting.remove().run();
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package io.tidemark.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("core")
+class RehearsalTest {
+    @Test
+    void madeUpEntryTakesEffect() {
+        assertThat(Rehearsal.run().changed()).hasSize(1_000).allMatch(state -> state.minIsr() == 2);
+    }
+}
