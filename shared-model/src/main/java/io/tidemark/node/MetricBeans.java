@@ -38,9 +38,11 @@ final class MetricBeans implements AutoCloseable {
     private final class Reading implements MetricSink {
         private final Map<MetricName, Metric> values = new HashMap<>();
         private final long knownVersion;
+        private final boolean gaugeValues;
         private long version = NO_VERSION;
 
-        private Reading(long knownVersion) {
+        private Reading(long knownVersion, boolean gaugeValues) {
+            this.gaugeValues = gaugeValues;
             this.knownVersion = knownVersion;
         }
 
@@ -55,6 +57,11 @@ final class MetricBeans implements AutoCloseable {
         public boolean wantsPartitions(long present) {
             version = present;
             return partitions && complete();
+        }
+
+        @Override
+        public boolean wantsGaugeValues() {
+            return gaugeValues;
         }
 
         private boolean complete() {
@@ -74,7 +81,7 @@ final class MetricBeans implements AutoCloseable {
     /** The MBeans of metrics that are attributes. */
     private final Map<ObjectName, AttributesBean> attributes = new HashMap<>();
 
-    private Reading last = new Reading(NO_VERSION);
+    private Reading last = new Reading(NO_VERSION, false);
     private long readAtNs;
     private boolean closed;
 
@@ -90,7 +97,7 @@ final class MetricBeans implements AutoCloseable {
         if (closed) {
             return;
         }
-        read(partitionsVersion);
+        read(partitionsVersion, false);
         partitionsVersion = last.version;
         attributes();
         for (Metric metric : last.values.values()) {
@@ -157,8 +164,8 @@ final class MetricBeans implements AutoCloseable {
         return names;
     }
 
-    private void read(long knownVersion) {
-        last = new Reading(knownVersion);
+    private void read(long knownVersion, boolean gaugeValues) {
+        last = new Reading(knownVersion, gaugeValues);
         metrics.collect(last);
         readAtNs = System.nanoTime();
     }
@@ -199,8 +206,8 @@ final class MetricBeans implements AutoCloseable {
     private synchronized Metric current(Metric first) {
         boolean single = ofPartition(first.name());
         boolean old = System.nanoTime() - readAtNs > TimeUnit.MILLISECONDS.toNanos(FRESH_MS);
-        if (!closed && (old || (single && !last.complete()))) {
-            read(single ? NO_VERSION : partitionsVersion);
+        if (!closed && (old || !last.gaugeValues || (single && !last.complete()))) {
+            read(single ? NO_VERSION : partitionsVersion, true);
         }
         return last.values.getOrDefault(first.name(), first);
     }

@@ -14,6 +14,11 @@ public interface MetricSink {
         return true;
     }
 
+    /** False if only the names of gauges are used. A source may then give them any value, instead of computing it. */
+    default boolean wantsGaugeValues() {
+        return true;
+    }
+
     /** Adds a value that can increase and decrease. */
     default void gauge(MetricName name, long value) {
         put(new Metric(name, value, false));

@@ -157,4 +157,19 @@ class MetricsTest {
         assertThat(name.with("a", 1).with("b", 2))
                 .hasSameHashCodeAs(name.with("b", 2).with("a", 1));
     }
+
+    @Test
+    void clientNeverSeesTheGaugeValuesOfATick() throws Exception {
+        MBeanServer server = MBeanServerFactory.newMBeanServer();
+        MetricName leaders = MetricName.of("kafka.server", "ReplicaManager", "LeaderCount");
+        AtomicLong computed = new AtomicLong();
+        Metrics metrics = new Metrics();
+        metrics.add(sink -> sink.gauge(leaders, sink.wantsGaugeValues() ? computed.incrementAndGet() : 0));
+        try (MetricBeans beans = new MetricBeans(server, metrics, true)) {
+            for (long read = 1; read <= 2; read++) {
+                beans.tick();
+                assertThat(server.getAttribute(leaders.objectName(), "Value")).isEqualTo(read);
+            }
+        }
+    }
 }

@@ -45,13 +45,19 @@ public final class BrokerMetrics implements MetricSource {
     /** Topics with a partition on this broker, when the metrics were read last. */
     private volatile Set<String> hosted = Set.of();
 
+    /** The sum of the rosters for which {@link #single} has its names, which also guards this field. */
+    private long namedRoster;
+
     /**
      * The figures of one loop.
      *
+     * @param partitions empty unless they were asked for
+     * @param roster changes when a partition comes, goes, or follows another leader
      * @param neverOpened number of partitions that are out of service because their log could not be opened
      */
     private record LoopFigures(
             List<PartitionFigures> partitions,
+            long roster,
             int neverOpened,
             Tally tally,
             Map<String, Tally> topics,
@@ -107,11 +113,22 @@ public final class BrokerMetrics implements MetricSource {
 
     @Override
     public void collect(MetricSink sink) {
-        List<LoopFigures> loops = OnLoops.askThoseThatTurn(partitions.loops(), this::figures, patienceMs);
+        collect(sink, sink.wantsGaugeValues());
+    }
+
+    /** @param whole false to leave out the figures of the partitions, unless the sink lacks names */
+    private void collect(MetricSink sink, boolean whole) {
+        List<LoopFigures> loops =
+                OnLoops.askThoseThatTurn(partitions.loops(), loop -> figures(loop, whole), patienceMs);
         long dead = loops.stream().filter(Objects::isNull).count();
         sink.gauge(fetchers("DeadThreadCount"), dead);
         if (dead > 0) {
             // Without the figures of one loop the counters would seem to go back.
+            return;
+        }
+        long roster = loops.stream().mapToLong(LoopFigures::roster).sum();
+        if (!whole && lacksNames(sink, roster)) {
+            collect(sink, true);
             return;
         }
         List<PartitionFigures> all = new ArrayList<>();
@@ -121,10 +138,11 @@ public final class BrokerMetrics implements MetricSource {
         all.sort(Comparator.comparing(PartitionFigures::name));
         replicas(all, loops.stream().mapToInt(LoopFigures::neverOpened).sum(), sink);
         HeldMarks.put(all, sink);
-        single.put(all, sink);
+        if (whole) {
+            singles(all, roster, sink);
+        }
         Tally tally = Tally.sum(loops.stream().map(LoopFigures::tally).toList());
         COUNTED.forEach((what, name) -> sink.count(name, tally.of(what)));
-        hosted = all.stream().map(partition -> partition.name().topic()).collect(Collectors.toSet());
         topics.put(hosted, loops.stream().map(LoopFigures::topics).toList(), sink);
         idleness.put(sink);
         ValidationCounts.forEach((name, count) -> sink.count(topics(name), count));
@@ -140,10 +158,24 @@ public final class BrokerMetrics implements MetricSource {
                 sink);
     }
 
-    private LoopFigures figures(PartitionLoop loop) {
-        List<PartitionFigures> figures = new ArrayList<>(loop.hosts().size());
+    private boolean lacksNames(MetricSink sink, long roster) {
+        synchronized (single) {
+            return roster != namedRoster || sink.wantsPartitions(single.version());
+        }
+    }
+
+    private void singles(List<PartitionFigures> all, long roster, MetricSink sink) {
+        synchronized (single) {
+            single.put(all, sink);
+            hosted = all.stream().map(partition -> partition.name().topic()).collect(Collectors.toSet());
+            namedRoster = roster;
+        }
+    }
+
+    private LoopFigures figures(PartitionLoop loop, boolean whole) {
+        List<PartitionFigures> figures = new ArrayList<>();
         int neverOpened = 0;
-        for (PartitionHost host : loop.hosts()) {
+        for (PartitionHost host : whole ? loop.hosts() : List.<PartitionHost>of()) {
             PartitionFigures found = PartitionFigures.of(host, loop.now());
             if (found != null) {
                 figures.add(found);
@@ -153,6 +185,7 @@ public final class BrokerMetrics implements MetricSource {
         }
         return new LoopFigures(
                 figures,
+                loop.roster(),
                 neverOpened,
                 loop.tally().copy(),
                 loop.topicTallies(hosted),

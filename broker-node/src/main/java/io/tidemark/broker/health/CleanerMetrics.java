@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -38,9 +39,7 @@ public final class CleanerMetrics implements MetricSource {
 
     @Override
     public void collect(MetricSink sink) {
-        List<CompactionStatus> logs = OnLoops.ask(partitions.loops(), CleanerMetrics::statuses, PATIENCE_MS).stream()
-                .flatMap(List::stream)
-                .toList();
+        List<CompactionStatus> logs = fromLoops(sink, CleanerMetrics::statuses);
         Optional<CompactionStatus.Done> last = logs.stream()
                 .map(CompactionStatus::last)
                 .filter(Objects::nonNull)
@@ -72,15 +71,9 @@ public final class CleanerMetrics implements MetricSource {
     }
 
     private void scrub(MetricSink sink) {
-        List<LogScrub.Status> logs = OnLoops.ask(
-                        partitions.loops(),
-                        loop -> loop.hosts().stream()
-                                .map(host -> host.scrub().status())
-                                .toList(),
-                        PATIENCE_MS)
-                .stream()
-                .flatMap(List::stream)
-                .toList();
+        List<LogScrub.Status> logs = fromLoops(
+                sink,
+                loop -> loop.hosts().stream().map(host -> host.scrub().status()).toList());
         sink.gauge(scrubber("ReadBytes"), scrubbedBytes.getAsLong());
         sink.gauge(
                 scrubber("RepairedSegments"),
@@ -88,6 +81,14 @@ public final class CleanerMetrics implements MetricSource {
         sink.gauge(
                 scrubber("DamagedPartitions"),
                 logs.stream().filter(log -> !log.gaps().isEmpty()).count());
+    }
+
+    private <T> List<T> fromLoops(MetricSink sink, Function<PartitionLoop, List<T>> question) {
+        return sink.wantsGaugeValues()
+                ? OnLoops.ask(partitions.loops(), question, PATIENCE_MS).stream()
+                        .flatMap(List::stream)
+                        .toList()
+                : List.of();
     }
 
     private static MetricName scrubber(String name) {

@@ -2,6 +2,7 @@ package io.tidemark.broker.health;
 
 import io.tidemark.broker.core.replica.Explanation;
 import io.tidemark.broker.core.replica.Explanation.Absence;
+import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -39,11 +40,16 @@ public final class FollowerLag {
     private static Map<Integer, Long> of(PartitionLoop loop, long caughtUpMs) {
         Map<Integer, Long> lags = new HashMap<>();
         for (PartitionHost host : loop.hosts()) {
-            if (host.replica() != null && host.replica().leads()) {
+            if (host.replica() != null && host.replica().leads() && !allHaveEverything(host.replica())) {
                 add(host.replica().explain(loop.now()), caughtUpMs, lags);
             }
         }
         return lags;
+    }
+
+    private static boolean allHaveEverything(Replica leader) {
+        return leader.highWatermark() == leader.logEnd()
+                && leader.state().isr().size() == leader.state().replicas().size();
     }
 
     /** Leaves out followers whose broker is gone and followers that have not fetched yet. */

@@ -81,6 +81,11 @@ final class PartitionMetrics {
         return "ReplicaFetcherThread-0-" + leader;
     }
 
+    /** See {@link MetricSink#wantsPartitions}. */
+    synchronized long version() {
+        return version;
+    }
+
     synchronized void put(List<PartitionFigures> all, MetricSink sink) {
         Set<LogName> present = new HashSet<>();
         int known = names.size();

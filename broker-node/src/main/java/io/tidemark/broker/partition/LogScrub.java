@@ -64,7 +64,11 @@ public final class LogScrub implements Scrubbable {
                     segment.cool();
                 }
             }
-            scrubber.offer(this, log);
+            if (log.segments().isEmpty()) {
+                progress = new Progress(0, 0, -1);
+            } else {
+                scrubber.offer(this, log);
+            }
             if (log.limit() == SealedLog.Limit.NOT_SYNCED) {
                 writer.syncSoon();
             }
