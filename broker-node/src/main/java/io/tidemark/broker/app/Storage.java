@@ -40,6 +40,7 @@ final class Storage implements Part {
 
     private final BrokerContext broker;
     private final DataDirectory directory;
+    private final SyncNotes notes;
     private final List<Recovered> logs;
     private final String evidence;
     private final long previousBrokerEpoch;
@@ -51,12 +52,14 @@ final class Storage implements Part {
     private Storage(
             BrokerContext broker,
             DataDirectory directory,
+            SyncNotes notes,
             List<Recovered> logs,
             long previousBrokerEpoch,
             boolean synced)
             throws IOException {
         this.broker = broker;
         this.directory = directory;
+        this.notes = notes;
         this.logs = logs;
         this.evidence = directory.evidence(synced);
         this.previousBrokerEpoch = previousBrokerEpoch;
@@ -74,7 +77,8 @@ final class Storage implements Part {
         long start = System.nanoTime();
         Boot boot = BootEvidence.of(root);
         // The tiny writes of the notes must not count as the speed of the disk.
-        Disk disk = new SyncNotes(new RealDisk(), root, boot).watch(new RealDisk(machine::wrote, machine::synced));
+        SyncNotes notes = new SyncNotes(new RealDisk(), root, boot);
+        Disk disk = notes.watch(new RealDisk(machine::wrote, machine::synced));
         DataDirectory directory = DataDirectory.open(
                 disk,
                 root,
@@ -107,7 +111,12 @@ final class Storage implements Part {
                         : "; records may be missing in " + some(doubted)
                                 + ", so the controllers compare these logs with those of the other replicas");
         return new Storage(
-                broker, directory, recovered, previousEpoch, settings.disk().synced());
+                broker,
+                directory,
+                notes,
+                recovered,
+                previousEpoch,
+                settings.disk().synced());
     }
 
     /** After a loss of power these can be nearly all logs. */
@@ -159,6 +168,7 @@ final class Storage implements Part {
     /** Writes the marker of a clean shutdown, as the last step of the stop (R7.4). */
     @Override
     public void closeInOrder(Shutdown shutdown) throws IOException {
+        notes.close();
         if (shutdown.clean()) {
             known.keep();
             directory.closeCleanly(broker.epoch().getAsLong());
@@ -171,6 +181,7 @@ final class Storage implements Part {
 
     @Override
     public void close() {
+        notes.close();
         directory.close();
     }
 

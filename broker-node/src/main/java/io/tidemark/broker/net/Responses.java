@@ -3,6 +3,7 @@ package io.tidemark.broker.net;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -36,6 +37,9 @@ final class Responses implements LoopHost.Flushable {
     private int outstandingCalls;
     private long outstandingBytes;
     private boolean unflushed;
+
+    /** True if a file region is among the unflushed parts. */
+    private boolean regions;
 
     Responses(Connection connection, ChannelHandlerContext context, NetSettings settings) {
         this.connection = connection;
@@ -107,6 +111,7 @@ final class Responses implements LoopHost.Flushable {
     private ChannelFuture write(List<Object> parts) {
         ChannelFuture last = null;
         for (Object part : parts) {
+            regions |= part instanceof SliceRegion;
             last = context.write(part);
         }
         if (!unflushed) {
@@ -134,7 +139,22 @@ final class Responses implements LoopHost.Flushable {
     @Override
     public void flush() {
         unflushed = false;
+        // Each region, and the bytes between two, would be a packet of its own and wake the reader once more.
+        boolean corked = regions && context.pipeline().get(TlsWriter.class) == null && cork(true);
+        regions = false;
         context.flush();
+        if (corked) {
+            cork(false);
+        }
+    }
+
+    /** Returns false if the transport has no such option, or if the connection has ended. */
+    private boolean cork(boolean on) {
+        if (context.channel() instanceof EpollSocketChannel socket && socket.isOpen()) {
+            socket.config().setTcpCork(on);
+            return true;
+        }
+        return false;
     }
 
     private void hold(int count, long bytes) {

@@ -128,4 +128,9 @@ public final class FollowingPartition {
     void moved() {
         partition.loop().fetchers().positionMoved(this);
     }
+
+    /** True if the appends of this topic count only once they are synced (B16). */
+    public boolean syncsEachWrite() {
+        return partition.settings().log().disk().synced();
+    }
 }

@@ -142,7 +142,7 @@ final class LeaderFetch {
         if (closed || delivering || nowMs < notBeforeMs || inFlight > 0 && !secondIsDue()) {
             return;
         }
-        if (inFlight == 0 && nowMs < syncPatienceEndsMs && anySyncing() && !anyNewPosition()) {
+        if (inFlight == 0 && nowMs < syncPatienceEndsMs && anySyncing() && !anyNewPosition(false)) {
             // A request now would only take these partitions out of the session, and a second one would bring them
             // back.
             if (syncTimer == null) {
@@ -187,7 +187,7 @@ final class LeaderFetch {
     }
 
     private boolean secondIsDue() {
-        return inFlight == 1 && session.established() && anyNewPosition();
+        return inFlight == 1 && session.established() && anyNewPosition(true);
     }
 
     private boolean anySyncing() {
@@ -199,9 +199,10 @@ final class LeaderFetch {
         return false;
     }
 
-    private boolean anyNewPosition() {
+    /** @param ofSynced false to leave out the partitions that sync each write: their syncs end at about the same time */
+    private boolean anyNewPosition(boolean ofSynced) {
         for (FollowingPartition partition : moved) {
-            FetchPosition position = partition.position();
+            FetchPosition position = ofSynced || !partition.syncsEachWrite() ? partition.position() : null;
             if (position != null && position.leader() == leader && !session.knows(partition.id(), position)) {
                 return true;
             }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>The file is never synced: notes matter only on the boot that wrote them. It has slots of {@value #SLOT_BYTES} bytes.
  * A note is a line with a hash of the boot, the first and the last position, and the path of the segment.
  */
-public final class SyncNotes {
+public final class SyncNotes implements AutoCloseable {
     static final String FILE = "syncs-in-progress";
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncNotes.class);
@@ -40,6 +40,9 @@ public final class SyncNotes {
     private final Path path;
     private final String boot;
     private final BitSet taken = new BitSet();
+
+    /** Null until the first note, and after a failure. */
+    private Disk.File open;
 
     /** @param disk holds the notes, in the data directory {@code root} */
     public SyncNotes(Disk disk, Path root, Boot boot) {
@@ -125,20 +128,35 @@ public final class SyncNotes {
         return slot;
     }
 
-    private void erase(int slot) {
+    private synchronized void erase(int slot) {
         write(slot, "");
-        synchronized (this) {
-            taken.clear(slot);
-        }
+        taken.clear(slot);
     }
 
-    private void write(int slot, String note) {
+    private synchronized void write(int slot, String note) {
         ByteBuffer line = ByteBuffer.wrap((note + "\n").getBytes(StandardCharsets.US_ASCII));
-        try (Disk.File file = disk.open(path)) {
-            file.write(new ByteBuffer[] {line}, (long) slot * SLOT_BYTES);
+        try {
+            if (open == null) {
+                open = disk.open(path);
+            }
+            open.write(new ByteBuffer[] {line}, (long) slot * SLOT_BYTES);
         } catch (IOException e) {
             // On a full disk the sync is still needed, and on a broken one it reports the fault itself.
             LOG.debug("cannot write to {}", path, e);
+            close();
         }
+    }
+
+    /** Closes the file. A later sync opens it again. */
+    @Override
+    public synchronized void close() {
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot close {}", path, e);
+        }
+        open = null;
     }
 }
