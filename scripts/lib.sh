@@ -268,7 +268,12 @@ memory_options() {
 # Sets JVM_OPTIONS for a node of the role $1 that logs to the directory $2. The option $3 names another log configuration.
 jvm_options() {
   memory_options "$1"
-  JVM_OPTIONS=("${MEMORY_OPTIONS[@]}")
+  JVM_OPTIONS=()
+  # Most of a broker's time goes to the kernel. Small compiled units that keep their rare branches cost little speed, and
+  # need not be compiled again whenever the load changes.
+  [[ $1 == controller ]] \
+    || JVM_OPTIONS=(-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:PerMethodTrapLimit=0 -XX:PerBytecodeTrapLimit=0)
+  JVM_OPTIONS+=("${MEMORY_OPTIONS[@]}")
   # A controller's messages are small: gRPC allocates memory for them in chunks of 256 KB here, instead of 4 MB.
   [[ $1 != controller ]] || JVM_OPTIONS+=(-Dorg.apache.ratis.thirdparty.io.netty.allocator.maxOrder=5)
   local word
