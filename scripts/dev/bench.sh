@@ -2,7 +2,7 @@
 # Does the same work on Tidemark and on Kafka, and prints both results, their ratio, and whether the target was reached.
 #
 # usage: scripts/dev/bench.sh [--only NAME,...] [--quick] [--rounds N] [--target TARGET,...]
-#                         [--memory N] [--gb N] [--json FILE] [--data DIR] [--keep]
+#                         [--alone NAME,...] [--memory N] [--gb N] [--json FILE] [--data DIR] [--keep]
 #        scripts/dev/bench.sh --self-check
 #
 # Both clusters are three controllers (512 MB heap) and three brokers (1 GB) as processes on this machine, one cluster
@@ -51,6 +51,7 @@
 #                  a broker is fenced after 9 s, the heap is set aside at the start (-Xms), G1 collects it.
 #                  kafka-equal has the session of Tidemark's brokers (2.5 s) and the memory options of its nodes, and is
 #                  shown in columns of its own
+#   --alone NAME,...  sync, connections: runs these on Tidemark only, since they compare a cluster with itself
 #   --quick        one round, short warm-up: only checks that the script works; the figures mean little
 #   --rounds N     rounds of all works but the faults, restart, calm and tls-calm (default 3);
 #                  faults of a leader have five
@@ -76,6 +77,7 @@ TIDEMARK_PORT=26092
 KAFKA_PORT=26192
 
 only=
+alone=
 quick=no
 rounds=3
 fault_rounds=5
@@ -91,6 +93,11 @@ while [[ $# -gt 0 ]]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
     --only) [[ $# -ge 2 ]] || die "$1 needs a value"; only=$2; shift 2 ;;
+    --alone)
+      [[ ${2:-} =~ ^(sync|connections)(,(sync|connections))*$ ]] || die "$1 needs sync, connections, or both with a comma"
+      alone=$2
+      shift 2
+      ;;
     --quick) quick=yes; shift ;;
     --rounds) [[ $# -ge 2 && $2 =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; rounds=$2; shift 2 ;;
     --gb) [[ $# -ge 2 && $2 =~ ^[0-9.]+$ ]] || die "$1 needs a number"; gb=$2; shift 2 ;;
@@ -314,11 +321,13 @@ hold_memory() {
 
 # measure TARGET WORK,... [OPTIONS]: runs these benchmarks in a new client process.
 measure() {
-  local target=$1 works=$2
+  local target=$1 works=$2 heap=()
+  # Each of the 1,000 clients keeps its own metadata.
+  [[ $works != connections ]] || heap=(-Xmx1500m)
   shift 2
   script_of "$target"
   [[ $target != tidemark ]] || set -- "$@" --metadata-log "$ROOT/scripts/metadata-log.sh"
-  "$JAVA" "${CLIENT_OPTIONS[@]}" "-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" \
+  "$JAVA" "${CLIENT_OPTIONS[@]}" "${heap[@]}" "-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" \
     "-Dtidemark.log.dir=$work/client" -cp "$CLASS_PATH" io.tidemark.drill.bench.BenchMain \
     --target "$target" --works "$works" --data "$work/$target" --out "$figures" --trusted "$work/keys/trusted.pem" \
     --bootstrap-server "$("${SCRIPT[@]}" bootstrap)" "${sizes[@]}" "$@" -- "${SCRIPT[@]}" &
@@ -348,9 +357,11 @@ select_works() {
 
 # session ROUND TARGET WORK...: starts a new cluster and runs those of the benchmarks that were requested.
 session() {
-  local round=$1 target=$2 works
-  shift 2
-  works=$(select_works "$@")
+  local round=$1 target=$2 works name names=()
+  for name in "${@:3}"; do
+    [[ $target != tidemark && ",$alone," == *",$name,"* ]] || names+=("$name")
+  done
+  works=$(select_works "${names[@]}")
   [[ -n $works ]] || return 0
   write_inventory "$works" >"$work/tidemark.conf"
   echo "== $target, round $round: $works ($((SECONDS / 60)) min $((SECONDS % 60)) s since the start)"
@@ -470,8 +481,10 @@ for ((round = 1; round <= rounds; round++)); do
     session "$round" "$target" tx-coordinator
   done
   for target in "${targets[@]}"; do
+    lines=$(wc -l <"$figures")
     secured_session "$round" "$target" tls tls-latency tls-logins
-    if [[ $target == tidemark ]]; then
+    # These works are compared with the tls of the same round.
+    if [[ $target == tidemark && $(wc -l <"$figures") -gt $lines ]]; then
       secured_session "$round" "$target" acls
       secured_session "$round" "$target" quotas
       secured_session "$round" "$target" tls-jdk

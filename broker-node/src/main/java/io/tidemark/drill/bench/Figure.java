@@ -16,7 +16,7 @@ enum Figure {
     CONSUME_CPU("  CPU of the brokers", "s/GB", Mark.atMost(0.7)),
     BROKER_MEMORY("resident after the work: 3 brokers", "MB", Mark.atMost(0.7)),
     CONTROLLER_MEMORY("  3 controllers", "MB", Mark.atMost(0.7)),
-    KILL_GAP("kill -9 of the leader: no ack for", "ms", Mark.atMost(0.15)),
+    KILL_GAP("kill -9 of the leader: no ack for", "ms", Mark.ownAtMost(300)),
     KILL_LOST("  lost", "records", Mark.ZERO),
     KILL_DUPLICATED("  duplicated", "records", Mark.ZERO),
     PAUSE_GAP("SIGSTOP of the leader: no ack for", "ms", Mark.atMost(0.45)),
