@@ -2,13 +2,13 @@
 # Does the same work on Tidemark and on Kafka, and prints both results, their ratio, and whether the target was reached.
 #
 # usage: scripts/dev/bench.sh [--only NAME,...] [--quick] [--rounds N] [--target TARGET,...]
-#                         [--alone NAME,...] [--memory N] [--gb N] [--json FILE] [--data DIR] [--keep]
+#                         [--tidemark-only NAME,...] [--memory N] [--gb N] [--json FILE] [--data DIR] [--keep]
 #        scripts/dev/bench.sh --self-check
 #
 # Both clusters are three controllers (512 MB heap) and three brokers (1 GB) as processes on this machine, one cluster
 # up at a time, in turns; the clients are the same jars with the same settings. Everything runs in its own directory,
 # which is removed at the end; only the JSON file remains. If an ISR of Tidemark shrinks during a work without faults, the
-# figures of that cluster are left out, and the exit status is 1.
+# figures of that cluster are left out, and the exit status is 1. The first run with Kafka fetches it with Maven.
 #
 # Works, in this order:
 #   start       format and cold start of six processes until the first acked write
@@ -51,7 +51,7 @@
 #                  a broker is fenced after 9 s, the heap is set aside at the start (-Xms), G1 collects it.
 #                  kafka-equal has the session of Tidemark's brokers (2.5 s) and the memory options of its nodes, and is
 #                  shown in columns of its own
-#   --alone NAME,...  sync, connections: runs these on Tidemark only, since they compare a cluster with itself
+#   --tidemark-only NAME,...  spares Kafka the works sync or connections, which compare a cluster with itself
 #   --quick        one round, short warm-up: only checks that the script works; the figures mean little
 #   --rounds N     rounds of all works but the faults, restart, calm and tls-calm (default 3);
 #                  faults of a leader have five
@@ -93,7 +93,7 @@ while [[ $# -gt 0 ]]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
     --only) [[ $# -ge 2 ]] || die "$1 needs a value"; only=$2; shift 2 ;;
-    --alone)
+    --tidemark-only)
       [[ ${2:-} =~ ^(sync|connections)(,(sync|connections))*$ ]] || die "$1 needs sync, connections, or both with a comma"
       alone=$2
       shift 2
@@ -136,6 +136,7 @@ is_wanted() { [[ " ${wanted[*]} " == *" $1 "* ]]; }
 for name in tls-jdk acls quotas; do
   ! is_wanted "$name" || is_wanted tls || die "$name is compared with tls: ask for both"
 done
+[[ -z $alone || " ${targets[*]} " == *" tidemark "* ]] || die "--tidemark-only needs tidemark in --target"
 ! is_wanted idle || is_wanted partitions || die "idle needs partitions: ask for both"
 ! is_wanted large-stop || is_wanted large || die "large-stop needs large: ask for both"
 
@@ -511,5 +512,7 @@ echo
 mkdir -p "$(dirname "$json")"
 "$JAVA" -XX:+UseSerialGC -cp "$CLASS_PATH" io.tidemark.drill.bench.ReportMain "$figures" "$json" "${facts[@]}"
 echo
+echo 'A mark is the goal for the ratio, or with "own" for the figure of Tidemark. A row that fails it is flagged.'
+[[ $quick == no ]] || echo "This run had hardly any warm-up (--quick), so its figures mean little."
 echo "JSON: $json; took $((SECONDS / 60)) min $((SECONDS % 60)) s"
 [[ $failed == no ]] || die "some measurements failed; see FAILED above"
