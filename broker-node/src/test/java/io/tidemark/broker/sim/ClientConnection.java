@@ -49,6 +49,7 @@ final class ClientConnection {
             back(this::close);
             return;
         }
+        peer.atExit(this::peerExited);
         peer.run(
                 () -> {
                     number = peer.accept();
@@ -59,6 +60,13 @@ final class ClientConnection {
                     });
                 },
                 null);
+    }
+
+    /** The kernel closes the sockets of a process that exits. An idle connection finds that out at its next request. */
+    private void peerExited() {
+        if (!pending.isEmpty()) {
+            back(this::close);
+        }
     }
 
     private void back(Runnable task) {

@@ -90,6 +90,7 @@ public final class Process {
     private List<SeatReport> reports = List.of();
 
     private boolean alive = true;
+    private final List<Runnable> atExit = new ArrayList<>();
     private boolean listening;
     private long brokerEpoch = -1;
     private ClusterImage image = ClusterImage.EMPTY;
@@ -623,6 +624,11 @@ public final class Process {
         listening = false;
     }
 
+    /** Runs the task when a shutdown is over. A crash may take the machine along, so it tells nobody. */
+    void atExit(Runnable task) {
+        atExit.add(task);
+    }
+
     /** Starts a clean shutdown. */
     void stop() {
         if (stopping) {
@@ -678,6 +684,7 @@ public final class Process {
     private void gone(boolean orderly) {
         sim.trace().note("stopped", id(), orderly);
         die();
+        atExit.forEach(Runnable::run);
         machine.ended(this);
         sim.operator().machineWentDown(machine);
     }
