@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 
 /**
  * Paces the creation of the logs of one loop. Creating a log is mostly work for the processor, so thousands at once would
- * starve the loop. Here the loop begins a few in each turn: if it falls behind, the other threads run out of work. A large
- * topic starts slowly, since the answer to its creation is being written. Called on the partition loop only.
+ * starve the loop. So the loop begins a few in each turn, and the other threads wait while it is busy. A large topic starts
+ * slowly, so that the answer to CreateTopics goes out first. Called on the partition loop only.
  */
 public final class LogCreations {
     /** Syncs that run at once share the commits of the file system's journal. */

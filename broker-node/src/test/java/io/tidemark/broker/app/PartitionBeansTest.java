@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nothing here reads the value of a metric, because that would refresh the broker's list of names. */
-@Tag("cluster")
+@Tag("long")
 class PartitionBeansTest {
     private static final String FIRST = "beans-first";
     private static final String TOPIC = "beans-second";

@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * Lost      another within half an interval          Lost as of now: they had queued together
  * Lost      a later one                              Doubted
  * Lost      two refusals and an interval of silence  Gone: fence it
- * Lost      two refusals, and the broker has hung up Gone: fence it
+ * Lost      two refusals, and it alone has hung up   Gone: fence it
  * Doubted   connected                                Open
  * Doubted   refused, failed                          Doubted, again after a second
  * Gone      heartbeat                                Doubted
@@ -40,8 +40,9 @@ import java.util.TreeMap;
  * at a busy controller. Two heartbeats at their usual interval come from a live process behind a firewall that refuses
  * connections. In Trying and Doubted, only the session timer notices a death.
  *
- * <p>A broker has hung up if the connection with its heartbeats has ended since the last of them. Both directions have
- * then failed at once, so no further heartbeat is awaited, and the attempts to connect follow each other faster.
+ * <p>A broker has hung up if the connection with its heartbeats has ended since the last of them. If it also refuses
+ * connections, both directions have failed, so no further heartbeat is awaited. That does not hold if several brokers have
+ * hung up: the fault may then be near this controller.
  *
  * <p>Not thread-safe; its owner serializes the calls. Times are monotonic.
  */
@@ -192,7 +193,7 @@ public final class ProcessWatch {
     }
 
     private long silenceMs(Watched one, State.Lost lost) {
-        if (one.hungUp) {
+        if (one.hungUp && watched.values().stream().noneMatch(other -> other != one && other.hungUp)) {
             return 0;
         }
         return lost.heard() != null ? 2 * intervalMs : intervalMs;

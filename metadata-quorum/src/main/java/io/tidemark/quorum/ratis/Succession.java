@@ -3,10 +3,10 @@ package io.tidemark.quorum.ratis;
 import io.tidemark.node.Threads;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -38,8 +38,8 @@ final class Succession implements AutoCloseable {
     private final long timeoutMs;
     private final ScheduledThreadPoolExecutor thread;
 
-    /** A leader has several calls, which end together. */
-    private final AtomicBoolean waiting = new AtomicBoolean();
+    /** The attempt after the last hang-up; null before the first. Guarded by this. */
+    private Future<?> attempt;
 
     Succession(RaftServer.Division division, long electionTimeoutMinMs) {
         this.division = division;
@@ -52,20 +52,21 @@ final class Succession implements AutoCloseable {
     }
 
     /** May be called on any thread. */
-    void hungUp(RaftPeerId leader) {
-        if (!leader.equals(division.getInfo().getLeaderId()) || !waiting.compareAndSet(false, true)) {
+    synchronized void hungUp(RaftPeerId leader) {
+        if (!leader.equals(division.getInfo().getLeaderId())) {
             return;
         }
         long turn = otherFollowers(leader).stream()
                 .filter(other -> other.toString().compareTo(division.getId().toString()) < 0)
                 .count();
-        // The others refuse so early, but the connections to them are then open when it counts.
-        thread.execute(() -> wouldWin(leader));
-        thread.schedule(() -> standIfSilent(leader), timeoutMs + turn * TURN_MS, TimeUnit.MILLISECONDS);
+        if (attempt == null || !attempt.cancel(false)) {
+            // The others refuse so early, but the connections to them are then open when it counts.
+            thread.execute(() -> wouldWin(leader));
+        }
+        attempt = thread.schedule(() -> standIfSilent(leader), timeoutMs + turn * TURN_MS, TimeUnit.MILLISECONDS);
     }
 
     private void standIfSilent(RaftPeerId leader) {
-        waiting.set(false);
         try {
             if (isSilent(leader) && wouldWin(leader) && isSilent(leader)) {
                 LOG.info("controller {} has hung up and stays silent: standing for election", leader);

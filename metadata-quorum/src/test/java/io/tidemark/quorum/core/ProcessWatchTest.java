@@ -343,4 +343,19 @@ class ProcessWatchTest {
         now = now.plus(SESSION);
         assertThat(pass(INTERVAL, Event.REFUSED)).doesNotContain(fence(one));
     }
+
+    @Test
+    void brokersThatHangUpTogetherGetTheirInterval() {
+        c = TestCluster.baseline(3, 2, false);
+        watch.activate(now);
+        watch.step(c.image, now);
+        for (int id = 1; id <= 2; id++) {
+            watch.happened(c.ref(id), Event.CONNECTED, now);
+            watch.happened(c.ref(id), Event.CLOSED, now);
+            watch.hungUp(id);
+        }
+
+        assertThat(pass(INTERVAL - 1, Event.REFUSED)).noneMatch(Order.Fence.class::isInstance);
+        assertThat(pass(1, Event.REFUSED)).contains(fence(c.ref(1), c.ref(2)));
+    }
 }

@@ -143,8 +143,8 @@ final class LeaderFetch {
             return;
         }
         if (inFlight == 0 && nowMs < syncPatienceEndsMs && anySyncing() && !anyNewPosition(false)) {
-            // A request now would only take these partitions out of the session, and a second one would bring them
-            // back.
+            // A request now would take the syncing partitions out of the session, and a second one would have to
+            // bring them back.
             if (syncTimer == null) {
                 syncTimer = loop.at(syncPatienceEndsMs, () -> {});
             }
