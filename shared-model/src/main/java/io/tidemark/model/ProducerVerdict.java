@@ -8,6 +8,12 @@ public sealed interface ProducerVerdict {
     /** The batch continues the producer's sequence, or the log knows nothing of the producer. */
     record Accept(boolean producerKnown) implements ProducerVerdict {}
 
+    /**
+     * R5.36: the log knows nothing of the producer, and its sequence does not begin with this batch. Either the log has
+     * forgotten the producer, or this batch has overtaken the first.
+     */
+    record Midway(long producerId, short epoch, int firstSequence) implements ProducerVerdict {}
+
     /** R5.31: the log has the batch already, with these offsets and this largest timestamp (ms). */
     record Duplicate(long firstOffset, long lastOffset, long timestampMs) implements ProducerVerdict {}
 

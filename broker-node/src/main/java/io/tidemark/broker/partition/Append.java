@@ -84,7 +84,7 @@ class Append extends Work {
         if (verdict == null) {
             return null;
         }
-        if (verdict instanceof ProducerVerdict.Accept) {
+        if (verdict instanceof ProducerVerdict.Accept || verdict instanceof ProducerVerdict.Midway) {
             if (leaderEpoch == ANY_EPOCH
                     && !header.isControl()
                     && partition.loop().ports().logs().room().low()) {

@@ -162,6 +162,22 @@ class IdempotentProducerTest {
         }
     }
 
+    /** R5.36: the first batch has gone to the former leader, and its retry comes after the next two. */
+    @Test
+    void laterBatchesDoNotShutOutTheFirst() throws Exception {
+        start(1, 1, Map.of());
+        try (BrokerCluster all = cluster) {
+            assertThat(raw(76, 0, 0)).isEqualTo(new Answer(Errors.NONE, 0));
+            raw(77, 0, 1);
+            raw(77, 0, 2);
+
+            for (int sequence = 0; sequence < 3; sequence++) {
+                assertThat(raw(77, 0, sequence)).isEqualTo(new Answer(Errors.NONE, 1 + sequence));
+            }
+            assertThat(all.fatal()).isEmpty();
+        }
+    }
+
     /** R5.30 to R5.34: also at a leader that knows of it only what it has replicated. */
     @Test
     void aHigherEpochStartsAnewAndShutsTheOlderOneOut() throws Exception {
@@ -181,6 +197,7 @@ class IdempotentProducerTest {
                 all.awaitIsr(TOPIC, 0, 3);
             }
             // Sequences go round.
+            assertThat(raw(78, 0, Integer.MAX_VALUE).error).isEqualTo(Errors.NOT_ENOUGH_REPLICAS); // R5.36
             assertThat(raw(78, 0, Integer.MAX_VALUE).error).isEqualTo(Errors.NONE);
             assertThat(raw(78, 0, 0).error).isEqualTo(Errors.NONE);
             assertThat(raw(78, 0, 1).error).isEqualTo(Errors.NONE);

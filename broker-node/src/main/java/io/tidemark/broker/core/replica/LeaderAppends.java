@@ -15,8 +15,10 @@ final class LeaderAppends {
     private final LogView log;
     private final ClientLease lease;
     private final ProduceWaiters waiters = new ProduceWaiters();
+    private final Overtaking overtaking;
 
-    LeaderAppends(LeaderState leader, ClientLease lease) {
+    LeaderAppends(LeaderState leader, ClientLease lease, long nowMs) {
+        this.overtaking = new Overtaking(nowMs);
         this.leader = leader;
         this.log = leader.log();
         this.lease = lease;
@@ -28,6 +30,7 @@ final class LeaderAppends {
     void produce(ReplicaEvent.ProduceRequested request, long nowMs, Effects effects) {
         boolean all = request.acks() == -1;
         if (all && leader.underMinIsr()) {
+            overtaking.refused(nowMs);
             refuse(
                     request.token(),
                     ErrorCode.NOT_ENOUGH_REPLICAS,
@@ -37,6 +40,7 @@ final class LeaderAppends {
         } else if (leader.comparison().waitsForSecond()
                 && request.acks() != ReplicaEvent.ProduceRequested.ACKS_NOBODY) {
             // After another election, nobody could tell that a record of this epoch was never committed.
+            overtaking.refused(nowMs);
             refuse(
                     request.token(),
                     ErrorCode.NOT_ENOUGH_REPLICAS,
@@ -58,6 +62,11 @@ final class LeaderAppends {
                     current ? error(refused) : ErrorCode.NOT_LEADER_OR_FOLLOWER,
                     current ? refused.message() : ClientLease.RAN_OUT,
                     effects);
+        } else if (all
+                && request.verdict() instanceof ProducerVerdict.Midway batch
+                && overtaking.sendsBack(batch, nowMs)) {
+            // Every client retries after this error, and keeps its sequence.
+            refuse(request.token(), ErrorCode.NOT_ENOUGH_REPLICAS, Overtaking.SEND_AGAIN, effects);
         } else if (request.verdict() instanceof ProducerVerdict.Duplicate duplicate) {
             await(request, duplicate.lastOffset() + 1, duplicate.firstOffset(), nowMs, effects);
         } else {

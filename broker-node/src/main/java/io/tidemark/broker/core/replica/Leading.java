@@ -45,7 +45,7 @@ final class Leading {
         this.watchers = watchers;
         this.lease = new ClientLease(leader, watchers);
         this.reads = new LeaderReads(leader, lease);
-        this.appends = new LeaderAppends(leader, lease);
+        this.appends = new LeaderAppends(leader, lease, nowMs);
         this.deletions = new RecordDeletions(leader, lease, watchers);
         this.mark = new LeaderHighWatermark(leader, watchers, appends, nowMs);
         this.proposals = new IsrProposals(leader, mark, index);

@@ -71,6 +71,12 @@ public final class ProducerStates {
     public ProducerVerdict check(BatchHeader header) {
         long id = header.producerId();
         ProducerVerdict verdict = check(id, header.producerEpoch(), header.baseSequence(), header.lastSequence());
+        if (verdict instanceof ProducerVerdict.Accept accept
+                && !accept.producerKnown()
+                && header.baseSequence() > 0
+                && !header.isTransactional()) {
+            return new ProducerVerdict.Midway(id, header.producerEpoch(), header.baseSequence());
+        }
         if (unstable.oldestOpen() == Long.MAX_VALUE
                 || header.isTransactional()
                 || verdict instanceof ProducerVerdict.Duplicate
