@@ -13,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ final class BrokerConnections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerConnections.class);
 
     /** Upper bound of a wait, so that changes of leadership and new brokers are noticed; milliseconds. */
-    private static final long MAX_WAIT_MS = LeaderDuties.TICK_MS / 2;
+    private static final long MAX_WAIT_MS = LeaderDuties.TICK_MS;
 
     /** Time from a failed attempt to replace a connection to the next one, milliseconds. */
     private static final long SUCCESSOR_RETRY_MS = 1_000;
@@ -255,8 +256,9 @@ final class BrokerConnections implements AutoCloseable {
     }
 
     private List<IdleConnection> all() {
-        return Stream.concat(current.values().stream(), successors.values().stream())
-                .toList();
+        List<IdleConnection> all = new ArrayList<>(current.values());
+        all.addAll(successors.values());
+        return all;
     }
 
     private void closeAll() {
