@@ -3,9 +3,11 @@ package io.tidemark.broker.core.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.ProducerVerdict;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** R5.36 */
+@Tag("core")
 class OvertakingTest {
     private static final long LATER = Overtaking.POSSIBLE_FOR_MS;
 
