@@ -90,7 +90,7 @@ class Append extends Work {
                     && partition.loop().ports().logs().room().low()) {
                 // G2.7. Markers and the batches of coordinators are small, and consumers need them.
                 answer(ErrorCode.KAFKA_STORAGE_ERROR, -1, -1, NO_ROOM);
-                return null;
+                return new ReplicaEvent.ProduceRefused();
             }
             TopicSettings settings = partition.settings();
             long baseOffset = partition.replica().stagedEnd();

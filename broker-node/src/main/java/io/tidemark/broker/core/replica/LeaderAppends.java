@@ -17,8 +17,8 @@ final class LeaderAppends {
     private final ProduceWaiters waiters = new ProduceWaiters();
     private final Overtaking overtaking;
 
-    LeaderAppends(LeaderState leader, ClientLease lease, long nowMs) {
-        this.overtaking = new Overtaking(nowMs);
+    LeaderAppends(LeaderState leader, ClientLease lease, Overtaking overtaking) {
+        this.overtaking = overtaking;
         this.leader = leader;
         this.log = leader.log();
         this.lease = lease;

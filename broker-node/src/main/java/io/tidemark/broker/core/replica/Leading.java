@@ -33,6 +33,7 @@ final class Leading {
     private final Watchers watchers;
     private final ClientLease lease;
     private final LeaderReads reads;
+    private final Overtaking overtaking;
     private final LeaderAppends appends;
     private final LeaderHighWatermark mark;
     private final RecordDeletions deletions;
@@ -45,7 +46,8 @@ final class Leading {
         this.watchers = watchers;
         this.lease = new ClientLease(leader, watchers);
         this.reads = new LeaderReads(leader, lease);
-        this.appends = new LeaderAppends(leader, lease, nowMs);
+        this.overtaking = new Overtaking(nowMs);
+        this.appends = new LeaderAppends(leader, lease, overtaking);
         this.deletions = new RecordDeletions(leader, lease, watchers);
         this.mark = new LeaderHighWatermark(leader, watchers, appends, nowMs);
         this.proposals = new IsrProposals(leader, mark, index);
@@ -174,6 +176,10 @@ final class Leading {
 
     void produce(ReplicaEvent.ProduceRequested request, long nowMs, Effects effects) {
         appends.produce(request, nowMs, effects);
+    }
+
+    void produceRefused(long nowMs) {
+        overtaking.refused(nowMs);
     }
 
     /** Lets the followers fetch up to {@code end}, so that they sync while this replica does (B16). */

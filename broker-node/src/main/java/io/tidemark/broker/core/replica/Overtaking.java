@@ -1,7 +1,9 @@
 package io.tidemark.broker.core.replica;
 
 import io.tidemark.model.ProducerVerdict;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -16,10 +18,14 @@ final class Overtaking {
     /** Clients refresh their metadata, and give up on a request, well within this time. */
     static final long POSSIBLE_FOR_MS = 600_000;
 
-    /** Bounds the memory. Further batches are appended at once. */
-    static final int MOST_BATCHES = 1_000;
+    /** These bound the memory. Further batches are appended at once. */
+    static final int MOST_PRODUCERS = 1_000;
 
-    private final Set<ProducerVerdict.Midway> sentBack = new HashSet<>();
+    private static final int MOST_BATCHES_EACH = 16;
+
+    private record SentBack(long untilMs, Set<ProducerVerdict.Midway> batches) {}
+
+    private final Map<Long, SentBack> byProducer = new HashMap<>();
     private long untilMs;
 
     /** @param nowMs the begin of the leader epoch */
@@ -29,13 +35,21 @@ final class Overtaking {
 
     /** The leader has refused a batch that its client will send again. */
     void refused(long nowMs) {
-        if (nowMs >= untilMs) {
-            sentBack.clear();
-        }
         untilMs = nowMs + POSSIBLE_FOR_MS;
     }
 
+    /** Once a batch is sent back, so are the producer's next ones: they would overtake it. */
     boolean sendsBack(ProducerVerdict.Midway batch, long nowMs) {
-        return !sentBack.remove(batch) && nowMs < untilMs && sentBack.size() < MOST_BATCHES && sentBack.add(batch);
+        byProducer.values().removeIf(earlier -> earlier.untilMs() <= nowMs);
+        SentBack earlier = byProducer.remove(batch.producerId());
+        if (earlier == null && (nowMs >= untilMs || byProducer.size() >= MOST_PRODUCERS)) {
+            return false;
+        }
+        Set<ProducerVerdict.Midway> batches = earlier == null ? new HashSet<>() : earlier.batches();
+        if (batches.size() >= MOST_BATCHES_EACH || !batches.add(batch)) {
+            return false;
+        }
+        byProducer.put(batch.producerId(), new SentBack(nowMs + POSSIBLE_FOR_MS, batches));
+        return true;
     }
 }

@@ -87,6 +87,10 @@ public final class Replica {
             } else {
                 leading.produce(produce, now, effects);
             }
+        } else if (event instanceof ReplicaEvent.ProduceRefused) {
+            if (leading != null) {
+                leading.produceRefused(now);
+            }
         } else if (event instanceof ReplicaEvent.Written written) {
             written(written.end(), now, effects);
         } else if (event instanceof ReplicaEvent.Unsynced unsynced) {

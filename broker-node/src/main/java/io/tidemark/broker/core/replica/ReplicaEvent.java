@@ -35,6 +35,9 @@ public sealed interface ReplicaEvent {
         public static final short ACKS_NOBODY = 2;
     }
 
+    /** R5.36: the broker has refused a batch for want of disk space, and its client will send it again. */
+    record ProduceRefused() implements ReplicaEvent {}
+
     /** The records below {@code end} count: they are written (B22), and synced if the topic asks for that (B16). */
     record Written(long end) implements ReplicaEvent {}
 

@@ -3,6 +3,7 @@ package io.tidemark.broker.core.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.ProducerVerdict;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +30,9 @@ class OvertakingTest {
     @Test
     void aCalmLeaderAppendsAtOnceUntilItRefusesABatch() {
         assertThat(sendsBack(7, 10, LATER - 1)).isTrue();
+        assertThat(sendsBack(7, 20, LATER))
+                .as("it would overtake the batch that was sent back")
+                .isTrue();
         assertThat(sendsBack(8, 10, LATER)).isFalse();
 
         overtaking.refused(LATER);
@@ -38,11 +42,31 @@ class OvertakingTest {
 
     @Test
     void noProducerIsShutOutByMany() {
-        for (int producer = 0; producer < Overtaking.MOST_BATCHES; producer++) {
+        for (int producer = 0; producer < Overtaking.MOST_PRODUCERS; producer++) {
             assertThat(sendsBack(producer, 1, 1)).isTrue();
         }
 
-        assertThat(sendsBack(Overtaking.MOST_BATCHES, 1, 1)).isFalse();
-        assertThat(sendsBack(0, 1, 1)).isFalse();
+        assertThat(sendsBack(Overtaking.MOST_PRODUCERS, 1, 1)).isFalse();
+        assertThat(sendsBack(0, 2, 1)).isTrue();
+        overtaking.refused(LATER);
+        assertThat(sendsBack(Overtaking.MOST_PRODUCERS, 1, LATER + 1))
+                .as("the others have expired")
+                .isTrue();
+    }
+
+    @Test
+    void aFullDiskCountsAsARefusal() {
+        World world = new World(1, 1).with(1, "0..9@0", 10);
+        world.publish(world.state(1, 4, 1, List.of(1)));
+        Node leader = world.at(1);
+        long nowMs = world.now + 2 * LATER;
+
+        leader.step(nowMs, new ReplicaEvent.ProduceRefused());
+        leader.step(
+                nowMs,
+                new ReplicaEvent.ProduceRequested(
+                        1, (short) -1, Long.MAX_VALUE, 1, new ProducerVerdict.Midway(7, (short) 0, 1)));
+
+        assertThat(leader.answers.get(1L).message()).isEqualTo(Overtaking.SEND_AGAIN);
     }
 }
