@@ -8,7 +8,7 @@
 # Tools: acls broker-api-versions client-compatibility cluster configs console-consumer console-producer
 #        consumer-groups consumer-perf-test delete-records dump-log e2e-latency features get-offsets groups
 #        leader-election log-dirs metadata-quorum producer-perf-test reassign-partitions replica-verification
-#        topics transactions verifiable-consumer verifiable-producer
+#        streams-groups topics transactions verifiable-consumer verifiable-producer
 #
 # Example: scripts/kafka.sh topics --list
 #
@@ -47,6 +47,7 @@ case $tool in
   producer-perf-test) main=ProducerPerformance ;;
   reassign-partitions) main=reassign.ReassignPartitionsCommand ;;
   replica-verification) main=ReplicaVerificationTool ;;
+  streams-groups) main=streams.StreamsGroupCommand ;;
   topics) main=TopicCommand ;;
   transactions) main=TransactionsCommand ;;
   verifiable-consumer) main=VerifiableConsumer ;;

@@ -5,7 +5,7 @@
 # usage: scripts/dev/ecosystem.sh [--flink] [--only PROGRAM]... [--out FILE] [--inventory FILE] [--keep DIR]
 #
 #   --flink           runs Flink too, which is left out by default
-#   --only PROGRAM    spring, spring-transactions, streams, connect, mirror or flink; may be given more than once
+#   --only PROGRAM    spring, spring-transactions, streams, streams-group, connect, mirror or flink; may be repeated
 #   --out FILE        runs all programs and writes the table of results to FILE (docs/internals/libraries.md is made so)
 #   --inventory FILE  another cluster than config/local-3x3.conf; it is started in a temporary directory and removed
 #   --keep DIR        where logs go (default: target/ecosystem)
@@ -16,7 +16,7 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 HERE=$ROOT/scripts/dev/ecosystem
-PROGRAMS=(spring spring-transactions streams connect mirror flink)
+PROGRAMS=(spring spring-transactions streams streams-group connect mirror flink)
 only=()
 flink=
 out=
@@ -38,7 +38,7 @@ while [[ $# -gt 0 ]]; do
   esac
 done
 [[ -z $out || ${#only[@]} -eq 0 ]] || die "--out runs all programs, and excludes --only"
-[[ ${#only[@]} -gt 0 ]] || only=(spring spring-transactions streams connect mirror)
+[[ ${#only[@]} -gt 0 ]] || only=(spring spring-transactions streams streams-group connect mirror)
 runs() { [[ " ${only[*]} " == *" $1 "* ]]; }
 [[ -z $flink$out ]] || runs flink || only+=(flink)
 
@@ -46,6 +46,7 @@ title_of() {
   case $1 in
     spring*) echo "Spring Kafka $(version_of spring-kafka)" ;;
     streams) echo "Kafka Streams $(version_of kafka)" ;;
+    streams-group) echo "Kafka Streams $(version_of kafka streams), streams group" ;;
     connect) echo "Kafka Connect $(version_of kafka)" ;;
     mirror) echo "MirrorMaker 2, $(version_of kafka)" ;;
     flink) echo "Flink $(version_of flink flink), connector $(version_of connector flink)" ;;
@@ -62,6 +63,7 @@ export TIDEMARK_BUILT=yes
 export TIDEMARK_JVM_OPTS=${TIDEMARK_JVM_OPTS:--XX:TieredStopAtLevel=1}
 fetch_libraries "$HERE" "the libraries"
 if runs flink; then fetch_libraries "$HERE/flink" Flink; fi
+if runs streams-group; then fetch_libraries "$HERE/streams" "Kafka Streams"; fi
 
 mkdir -p "$keep"
 work=$(mktemp -d "${TMPDIR:-/tmp}/tidemark-ecosystem.XXXXXX")
@@ -116,6 +118,7 @@ for program in "${only[@]}"; do
   echo "$(title_of "$program")"
   mkdir "$work/$program"
   main=(-cp "$work/classes:$HERE/target/lib/*" io.tidemark.ecosystem.Ecosystem)
+  [[ $program != streams-group ]] || main[1]="$work/classes:$HERE/streams/target/lib/*"
   [[ $program != flink ]] || main=(-cp "$work/flink-classes:$HERE/flink/target/lib/*" io.tidemark.ecosystem.Flink)
   if ! "$JAVA" -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dlog4j2.configurationFile=$HERE/log4j2.xml" \
     "${main[@]}" "$program" "$work/$program.tsv" \

@@ -157,6 +157,7 @@ row works 'MB.sec|nMsg.sec' "measure a consumer" consumer-perf-test "${server[@]
 row works '"name":"records_consumed"|records_consumed' "read and verify with a group" verifiable-consumer "${server[@]}" --topic "$topic" --group-id "$group-verify" --max-messages 100
 row works 'Avg latency' "end-to-end latency" e2e-latency "${server[@]}" --topic "$topic" --num-records 20 --producer-acks all --record-size 50
 row works "$group" "list groups of all kinds" groups "${server[@]}" --list
+row works 'GROUP' "list streams groups" streams-groups "${server[@]}" --list --state
 row works "$group" "list consumer groups" consumer-groups "${server[@]}" --list
 row works "$topic" "describe a group's offsets" consumer-groups "${server[@]}" --describe --group "$group"
 row works "Empty|Stable" "describe a group's state" consumer-groups "${server[@]}" --describe --group "$group" --state

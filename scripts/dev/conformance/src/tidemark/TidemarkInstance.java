@@ -87,6 +87,8 @@ public final class TidemarkInstance implements ClusterInstance {
         Map<String, String> properties = new HashMap<>(known(config.serverProperties()));
         if (config.features().getOrDefault(Feature.GROUP_VERSION, (short) 1) == 0) {
             properties.put("group.coordinator.rebalance.protocols", "classic");
+        } else if (config.features().getOrDefault(Feature.STREAMS_VERSION, (short) 1) == 0) {
+            properties.put("group.coordinator.rebalance.protocols", "classic,consumer");
         }
         Short transactionVersion = config.features().get(Feature.TRANSACTION_VERSION);
         if (transactionVersion != null) {

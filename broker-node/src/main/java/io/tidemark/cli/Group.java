@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/** A consumer group with its committed offsets. */
+/** A consumer group or a streams group, with its committed offsets. */
 record Group(ConsumerGroupDescription description, Map<TopicPartition, Long> offsets) {
     private static final String OFFSETS = "__consumer_offsets";
 
@@ -34,9 +34,7 @@ record Group(ConsumerGroupDescription description, Map<TopicPartition, Long> off
 
     static Optional<Group> find(Cluster cluster, String name) {
         try {
-            ConsumerGroupDescription description = cluster.await(
-                            cluster.admin.describeConsumerGroups(List.of(name)).all())
-                    .get(name);
+            ConsumerGroupDescription description = describe(cluster, name);
             Map<TopicPartition, Long> offsets = new TreeMap<>(Cluster.ORDER);
             cluster.await(cluster.admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata())
                     .forEach((partition, committed) -> {
@@ -59,6 +57,16 @@ record Group(ConsumerGroupDescription description, Map<TopicPartition, Long> off
                                     + cluster.liveBrokers().size()));
         } catch (AuthorizationException e) {
             throw new Failure("the group " + name + ": " + Failure.describe(e));
+        }
+    }
+
+    private static ConsumerGroupDescription describe(Cluster cluster, String name) {
+        try {
+            return cluster.await(
+                            cluster.admin.describeConsumerGroups(List.of(name)).all())
+                    .get(name);
+        } catch (GroupIdNotFoundException e) {
+            return StreamsGroups.describe(cluster, name);
         }
     }
 

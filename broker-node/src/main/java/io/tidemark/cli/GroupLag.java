@@ -37,8 +37,7 @@ final class GroupLag extends ClientCommand {
         names.forEach(name -> add(cluster, Group.named(cluster, name)));
         if (names.isEmpty()) {
             Group.all(cluster).stream()
-                    .filter(group ->
-                            group.protocol().isEmpty() || group.protocol().equals("consumer"))
+                    .filter(group -> Set.of("", "consumer", "streams").contains(group.protocol()))
                     .forEach(listed -> Group.find(cluster, listed.groupId()).ifPresent(group -> add(cluster, group)));
         }
         print(table);

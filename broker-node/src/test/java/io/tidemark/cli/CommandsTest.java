@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.broker.app.StreamsMember;
+import io.tidemark.broker.net.RawClient;
 import io.tidemark.junit.Api;
 import io.tidemark.junit.KafkaError;
 import io.tidemark.junit.Tidemark;
@@ -13,10 +15,13 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Nested;
@@ -230,6 +235,38 @@ class CommandsTest {
         void groupSaysWhyItHasNoCoordinator(TidemarkCluster alone) {
             assertThat(run(1, "consume t -g g --timeout 4 -b " + alone.bootstrapServers()).err)
                     .contains("offsets.topic.replication.factor");
+        }
+    }
+
+    @Test
+    void streamsGroupIsDescribedMovedAndDeleted() throws IOException {
+        aged("clicks");
+        run(0, "group seek counts --topic clicks --to start --yes");
+        int coordinator =
+                run(0, "group describe --json counts").json().get("coordinator").asInt();
+        StreamsMember member =
+                new StreamsMember("counts", StreamsMember.topology("clicks"), request -> call(coordinator, request));
+        member.awaitTasks();
+
+        assertThat(run(0, "group describe counts").out).contains("1 member, type Streams", "clicks-0");
+        assertThat(run(0, "group lag").out).containsPattern("counts +clicks +0 +0 +3 +3");
+        assertThat(run(1, "group seek counts --to end --yes").err).contains("stop them first");
+        member.leave();
+        run(0, "group seek counts --to end --yes");
+        assertThat(run(0, "group lag counts").out).containsPattern("counts +clicks +0 +3 +3 +0");
+        run(0, "group delete counts --yes");
+        run(1, "group describe counts");
+
+        new StreamsMember("counts", StreamsMember.topology("no-input"), request -> call(coordinator, request)).join();
+        assertThat(run(0, "group describe counts").out).contains("NotReady");
+    }
+
+    private AbstractResponse call(int broker, AbstractRequest request) {
+        String address = cluster.bootstrapServers().split(",", -1)[broker - 1];
+        try (RawClient client = new RawClient(Integer.parseInt(address.substring(address.indexOf(':') + 1)))) {
+            return client.call(request);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

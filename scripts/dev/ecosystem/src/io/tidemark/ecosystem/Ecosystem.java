@@ -17,7 +17,8 @@ public final class Ecosystem {
         return switch (name) {
             case "spring" -> new SpringKafka();
             case "spring-transactions" -> new SpringTransactions();
-            case "streams" -> new Streams();
+            case "streams" -> new Streams(false);
+            case "streams-group" -> new Streams(true);
             case "connect" -> new Connect();
             case "mirror" -> new Mirror(otherCluster);
             default -> throw new IllegalArgumentException("there is no program " + name);

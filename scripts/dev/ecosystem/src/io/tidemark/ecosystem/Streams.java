@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,37 +16,47 @@ import org.apache.kafka.clients.producer.KafkaProducer;
  * shuts down, and the first one is killed in a transaction and started again.
  */
 final class Streams implements Program {
-    private static final String APPLICATION = "streams-application";
-
+    private final boolean streamsGroup;
+    private final String application;
+    private final String inputTopic;
+    private final String outputTopic;
     private final Map<String, Long> sums = new HashMap<>();
+
+    /** @param streamsGroup true if the brokers assign the tasks; false for a classic group */
+    Streams(boolean streamsGroup) {
+        this.streamsGroup = streamsGroup;
+        this.application = streamsGroup ? "streams-group" : "streams-application";
+        this.inputTopic = application + SumApplication.INPUT;
+        this.outputTopic = application + SumApplication.OUTPUT;
+    }
 
     @Override
     public void run(Cluster cluster, Path work, Results results) throws Exception {
-        cluster.create(SumApplication.INPUT, 3);
-        cluster.create(SumApplication.OUTPUT, 3);
+        cluster.create(inputTopic, 3);
+        cluster.create(outputTopic, 3);
         try (KafkaProducer<String, Long> producer = Numbers.producer(cluster);
-                CommittedReader output = new CommittedReader(cluster, SumApplication.OUTPUT, this::added)) {
-            Numbers numbers = Numbers.to(SumApplication.INPUT, producer);
+                CommittedReader output = new CommittedReader(cluster, outputTopic, this::added)) {
+            Numbers numbers = Numbers.to(inputTopic, producer);
             long takenOver;
             try (Worker first = start(cluster, work, "first");
                     Worker second = start(cluster, work, "second")) {
                 await("transactions of both instances")
                         .atMost(Cluster.PATIENCE)
-                        .until(() -> cluster.transactionalIds(APPLICATION).size() == 2);
-                cluster.killLeader(SumApplication.OUTPUT);
-                cluster.killTransactionCoordinator(APPLICATION);
+                        .until(() -> cluster.transactionalIds(application).size() == 2);
+                cluster.killLeader(outputTopic);
+                cluster.killTransactionCoordinator(application);
                 output.awaitAtLeast(numbers.sent());
                 long before = restored(first);
                 second.stop();
                 output.awaitAtLeast(numbers.sent());
                 takenOver = restored(first) - before;
-                first.killInTransaction(cluster, SumApplication.OUTPUT);
+                first.killInTransaction(cluster, outputTopic);
             }
             long written;
             long afterKill;
             try (Worker again = start(cluster, work, "first")) {
                 long before = restored(again);
-                cluster.killCoordinator(APPLICATION);
+                cluster.killCoordinator(application);
                 written = numbers.stop();
                 output.awaitAtLeast(written);
                 again.stop();
@@ -69,20 +80,19 @@ final class Streams implements Program {
         return before == null ? sum : sum - before;
     }
 
-    private static Worker start(Cluster cluster, Path work, String name) throws IOException {
-        List<String> settings = List.of(
+    private Worker start(Cluster cluster, Path work, String name) throws IOException {
+        List<String> settings = new ArrayList<>(List.of(
                 "bootstrap.servers=" + cluster.bootstrap(),
-                "application.id=" + APPLICATION,
+                "application.id=" + application,
                 "processing.guarantee=exactly_once_v2",
                 "state.dir=" + work.resolve(name),
                 // Without a cache, each record of the input has its own sum in the output.
                 "statestore.cache.max.bytes=0",
                 // By default the producer keeps its records until just before the commit, and a kill rarely finds any.
                 "producer.linger.ms=0",
-                "commit.interval.ms=500",
-                // The tasks of a killed instance wait until its session has expired.
-                "session.timeout.ms=6000",
-                "heartbeat.interval.ms=1000");
+                "commit.interval.ms=500"));
+        // The tasks of a killed instance wait until its session has expired. A streams group has that of the brokers.
+        settings.addAll(streamsGroup ? List.of("group.protocol=streams") : List.of("session.timeout.ms=6000", "heartbeat.interval.ms=1000"));
         return new Worker(SumApplication.class, work.resolve(name + ".properties"), settings);
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.ecosystem;
 
 import java.io.IOException;
+import java.util.Properties;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Utils;
@@ -20,28 +21,31 @@ import org.apache.kafka.streams.processor.StateRestoreListener;
  * good. It does not replace a thread that has failed. The only argument is the file of its settings.
  */
 public final class SumApplication {
-    static final String INPUT = "streams-work";
-    static final String OUTPUT = "streams-sums";
+    /** The names of the topics are the application's id with these endings. */
+    static final String INPUT = "-work";
+
+    static final String OUTPUT = "-output";
     /** Begins a line of the log that counts records restored from the changelog. */
     static final String RESTORED = "restored ";
 
     private SumApplication() {}
 
     public static void main(String[] arguments) throws IOException {
-        KafkaStreams streams = new KafkaStreams(topology(), Utils.loadProps(arguments[0]));
+        Properties settings = Utils.loadProps(arguments[0]);
+        KafkaStreams streams = new KafkaStreams(topology(settings.getProperty("application.id")), settings);
         streams.setGlobalStateRestoreListener(new RestoreLog());
         CloseOptions leave = CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> streams.close(leave)));
         streams.start();
     }
 
-    private static Topology topology() {
+    private static Topology topology(String id) {
         StreamsBuilder builder = new StreamsBuilder();
-        builder.stream(INPUT, Consumed.with(Serdes.String(), Serdes.Long()))
+        builder.stream(id + INPUT, Consumed.with(Serdes.String(), Serdes.Long()))
                 .groupBy((key, value) -> "sum of " + key, Grouped.with(Serdes.String(), Serdes.Long()))
                 .reduce(Long::sum, Materialized.as("sums"))
                 .toStream()
-                .to(OUTPUT, Produced.with(Serdes.String(), Serdes.Long()));
+                .to(id + OUTPUT, Produced.with(Serdes.String(), Serdes.Long()));
         return builder.build();
     }
 

@@ -2,10 +2,12 @@ package io.tidemark.config;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
- * Lists the keys of consumer groups. A broker passes their values unread to Kafka's coordinator, which has their
+ * Lists the keys of groups. A broker passes their values unread to Kafka's coordinator, which has their
  * defaults and limits.
  */
 public final class GroupKeys {
@@ -33,6 +35,27 @@ public final class GroupKeys {
             "group.max.session.timeout.ms",
             "group.max.size",
             "group.min.session.timeout.ms",
+            "group.streams.acceptable.recovery.lag",
+            "group.streams.assignment.interval.ms",
+            "group.streams.assignor.offload.enable",
+            "group.streams.assignors",
+            "group.streams.heartbeat.interval.ms",
+            "group.streams.initial.rebalance.delay.ms",
+            "group.streams.max.assignment.interval.ms",
+            "group.streams.max.heartbeat.interval.ms",
+            "group.streams.max.session.timeout.ms",
+            "group.streams.max.size",
+            "group.streams.max.standby.replicas",
+            "group.streams.max.warmup.replicas",
+            "group.streams.min.assignment.interval.ms",
+            "group.streams.min.heartbeat.interval.ms",
+            "group.streams.min.session.timeout.ms",
+            "group.streams.min.task.offset.interval.ms",
+            "group.streams.num.standby.replicas",
+            "group.streams.num.warmup.replicas",
+            "group.streams.rack.aware.assignment.tags",
+            "group.streams.session.timeout.ms",
+            "group.streams.task.offset.interval.ms",
             "offset.metadata.max.bytes",
             "offsets.commit.timeout.ms",
             "offsets.load.buffer.size",
@@ -42,6 +65,17 @@ public final class GroupKeys {
             "offsets.topic.num.partitions",
             "offsets.topic.replication.factor",
             "offsets.topic.segment.bytes");
+
+    /** The numbers that requests can change while brokers run, each with its least value. */
+    public static final Map<String, Integer> LEAST = Map.of(
+            "group.consumer.assignment.interval.ms", 0,
+            "group.coordinator.cached.buffer.max.bytes", 512 * 1024,
+            "group.streams.assignment.interval.ms", 0);
+
+    /** All keys that requests can change. Those without a least value are true or false. */
+    public static final Set<String> DYNAMIC = NAMES.stream()
+            .filter(key -> LEAST.containsKey(key) || key.endsWith(".assignor.offload.enable"))
+            .collect(Collectors.toUnmodifiableSet());
 
     private GroupKeys() {}
 

@@ -27,6 +27,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -74,7 +75,8 @@ final class AccessRules {
             case METADATA, DESCRIBE_TOPIC_PARTITIONS, CREATE_TOPICS, DELETE_TOPICS, CREATE_PARTITIONS -> BY_ROW;
             case DESCRIBE_CONFIGS, ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> BY_ROW;
             case FIND_COORDINATOR, OFFSET_FETCH, LIST_GROUPS, DELETE_GROUPS -> BY_ROW;
-            case DESCRIBE_GROUPS, CONSUMER_GROUP_DESCRIBE, DESCRIBE_TRANSACTIONS, LIST_TRANSACTIONS -> BY_ROW;
+            case DESCRIBE_GROUPS, CONSUMER_GROUP_DESCRIBE, STREAMS_GROUP_DESCRIBE -> BY_ROW;
+            case DESCRIBE_TRANSACTIONS, LIST_TRANSACTIONS -> BY_ROW;
 
             case JOIN_GROUP -> group(READ, JoinGroupRequestData.class, JoinGroupRequestData::groupId);
             case SYNC_GROUP -> group(READ, SyncGroupRequestData.class, SyncGroupRequestData::groupId);
@@ -85,6 +87,9 @@ final class AccessRules {
             case CONSUMER_GROUP_HEARTBEAT ->
                 group(READ, ConsumerGroupHeartbeatRequestData.class, ConsumerGroupHeartbeatRequestData::groupId)
                         .and(AccessRules::subscription);
+            // The handler checks the topics of the topology, once it knows that their names are legal.
+            case STREAMS_GROUP_HEARTBEAT ->
+                group(READ, StreamsGroupHeartbeatRequestData.class, StreamsGroupHeartbeatRequestData::groupId);
 
             case INIT_PRODUCER_ID -> AccessRules::initProducerId;
             case ADD_PARTITIONS_TO_TXN -> addPartitions();

@@ -15,6 +15,7 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
  */
 public record ClusterFeatures(int transactionVersion) {
     private static final String TRANSACTIONS = "transaction.version";
+    private static final String STREAMS = "streams.version";
     private static final short LATEST_TRANSACTION_VERSION = 2;
     static final ClusterFeatures LATEST = new ClusterFeatures(LATEST_TRANSACTION_VERSION);
 
@@ -23,7 +24,13 @@ public record ClusterFeatures(int transactionVersion) {
             Map.of("eligible.leader.replicas.version", (short) 1, "group.version", (short) 1);
 
     /** Returns the reason why a request cannot set a feature other than the metadata level; null if it has the level. */
-    public String problemWith(String feature, short level) {
+    public String problemWith(String feature, short level, int metadataLevel) {
+        if (feature.equals(STREAMS)) {
+            return level == streamsVersion(metadataLevel)
+                    ? null
+                    : "feature " + feature + " is 1 from " + MetadataLevel.FEATURE + "=" + MetadataLevel.STREAMS_GROUPS
+                            + " on; to turn it off, leave streams out of group.coordinator.rebalance.protocols";
+        }
         if (feature.equals(TRANSACTIONS)) {
             return level == transactionVersion
                     ? null
@@ -47,14 +54,20 @@ public record ClusterFeatures(int transactionVersion) {
         ranges.put(MetadataLevel.FEATURE, new SupportedVersionRange((short) MetadataLevel.OLDEST, (short)
                 MetadataLevel.LATEST));
         ranges.put(TRANSACTIONS, new SupportedVersionRange((short) 0, LATEST_TRANSACTION_VERSION));
+        ranges.put(STREAMS, new SupportedVersionRange((short) 0, (short) 1));
         Map<String, Short> finalized = new HashMap<>(FIXED);
+        finalized.put(STREAMS, streamsVersion(metadataLevel));
         finalized.put(TRANSACTIONS, (short) transactionVersion);
         if (metadataLevel > 0) {
             finalized.put(MetadataLevel.FEATURE, (short) metadataLevel);
         }
         response.setSupportedFeatures(Features.supportedFeatures(ranges))
                 .setFinalizedFeatures(finalized)
-                // The metadata level can serve as the epoch: no other level ever changes, and it only increases.
+                // The metadata level can serve as the epoch: no other level changes without it, and it only increases.
                 .setFinalizedFeaturesEpoch(metadataLevel);
+    }
+
+    private static short streamsVersion(int metadataLevel) {
+        return (short) (metadataLevel >= MetadataLevel.STREAMS_GROUPS ? 1 : 0);
     }
 }

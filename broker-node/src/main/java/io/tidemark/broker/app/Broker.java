@@ -114,7 +114,7 @@ public final class Broker {
                 () -> killed || interference.silent()));
         parts.add(new Upkeep(broker, threads, jobs, storage.room(), loops, health.clocks()));
         CoordinatorWiring coordinators =
-                parts.add(new CoordinatorWiring(broker, partitions, quorum.link(), network, access));
+                parts.add(new CoordinatorWiring(broker, loops, quorum.link(), network, access));
         parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators));
         parts.add(new PageWiring(broker, storage.room(), partitions, coordinators.watch()));

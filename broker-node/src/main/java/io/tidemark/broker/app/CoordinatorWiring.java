@@ -1,7 +1,9 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.ApiDispatcher;
+import io.tidemark.broker.api.admin.StreamsTopics;
 import io.tidemark.broker.api.groups.GroupApis;
+import io.tidemark.broker.api.groups.StreamsApis;
 import io.tidemark.broker.api.transactions.TransactionApis;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
@@ -14,6 +16,7 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.MonoClock;
 
 /**
  * Runs the coordinators of groups and of transactions. They are one part because they use each other: a transaction may
@@ -22,12 +25,15 @@ import io.tidemark.model.metadata.ClusterImage;
 final class CoordinatorWiring implements Part {
     private final BrokerContext broker;
     private final Groups groups;
+    private final StreamsTopics streamsTopics;
     private final TransactionContext context;
     private final Transactions transactions;
 
     CoordinatorWiring(
-            BrokerContext broker, Partitions partitions, QuorumLink link, NetworkWiring network, AccessWiring access) {
+            BrokerContext broker, LoopWiring loops, QuorumLink link, NetworkWiring network, AccessWiring access) {
+        Partitions partitions = loops.partitions();
         this.broker = broker;
+        this.streamsTopics = new StreamsTopics(broker.image(), link, loops.publisher(), MonoClock.SYSTEM);
         this.groups = new Groups(
                 broker.id(),
                 new GroupSettings(broker.config().groups()),
@@ -46,6 +52,7 @@ final class CoordinatorWiring implements Part {
         ApiDispatcher.Builder apis = registry.apis();
         TransactionApis.handlers(context, transactions, groups::partitionOf).forEach(apis::register);
         GroupApis.register(apis, broker.image(), broker.id(), groups, transactions::partitionOf, context.level());
+        StreamsApis.register(apis, groups, streamsTopics::create);
         registry.health().watchesLoads(groups::loadProblems);
         registry.health().watchesLoads(transactions::loadProblems);
     }

@@ -31,6 +31,8 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -127,6 +129,10 @@ record RequestNames(Set<Object> names) {
             return one(leave.groupId());
         } else if (request instanceof ConsumerGroupHeartbeatRequestData heartbeat) {
             return one(heartbeat.groupId());
+        } else if (request instanceof StreamsGroupHeartbeatRequestData heartbeat) {
+            return one(heartbeat.groupId());
+        } else if (request instanceof StreamsGroupDescribeRequestData describe) {
+            return each(describe.groupIds(), id -> id);
         } else if (request instanceof DescribeGroupsRequestData describe) {
             return each(describe.groups(), id -> id);
         } else if (request instanceof ConsumerGroupDescribeRequestData describe) {

@@ -92,11 +92,12 @@ record RequestScope(List<Subject> changes, Set<Subject> needs) {
             case SYNC_GROUP -> changing(MEMBERS, ASSIGNMENTS).needing(DELETED_GROUPS);
             case HEARTBEAT -> changing().needing(DELETED_GROUPS);
             // OffsetFetch checks the member epoch that this heartbeat may raise.
-            case CONSUMER_GROUP_HEARTBEAT -> changing(MEMBERS, OFFSETS).needing(TOPICS, DELETED_GROUPS);
+            case CONSUMER_GROUP_HEARTBEAT, STREAMS_GROUP_HEARTBEAT ->
+                changing(MEMBERS, OFFSETS).needing(TOPICS, DELETED_GROUPS);
             case OFFSET_COMMIT, OFFSET_DELETE ->
                 changing(OFFSETS).needing(TOPICS, ASSIGNMENTS, DELETED_GROUPS, PENDING_OFFSETS);
             case OFFSET_FETCH -> changing().needing(TOPICS, OFFSETS, DELETED_GROUPS);
-            case DESCRIBE_GROUPS, CONSUMER_GROUP_DESCRIBE, LIST_GROUPS ->
+            case DESCRIBE_GROUPS, CONSUMER_GROUP_DESCRIBE, STREAMS_GROUP_DESCRIBE, LIST_GROUPS ->
                 changing().needing(MEMBERS, OFFSETS, DELETED_GROUPS);
             case DELETE_GROUPS -> changing(DELETED_GROUPS).needing(MEMBERS, OFFSETS, DELETED_GROUPS);
 

@@ -32,6 +32,7 @@ final class RequestWorkers implements AutoCloseable {
             ApiKeys.FIND_COORDINATOR,
             ApiKeys.HEARTBEAT,
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            ApiKeys.STREAMS_GROUP_HEARTBEAT,
             ApiKeys.SYNC_GROUP,
             ApiKeys.LEAVE_GROUP,
             ApiKeys.OFFSET_COMMIT,

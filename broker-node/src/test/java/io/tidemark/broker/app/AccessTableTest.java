@@ -47,6 +47,7 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -161,6 +162,11 @@ class AccessTableTest {
                 row(ApiKeys.HEARTBEAT, group(READ)),
                 row(ApiKeys.LEAVE_GROUP, group(READ)),
                 row(ApiKeys.CONSUMER_GROUP_HEARTBEAT, group(READ), topic(DESCRIBE)),
+                row(ApiKeys.STREAMS_GROUP_HEARTBEAT, group(READ), topic(DESCRIBE))
+                        .with(
+                                StreamsGroupHeartbeatRequestData.class,
+                                data -> data.setTopology(StreamsMember.topology(data.groupId()))),
+                row(ApiKeys.STREAMS_GROUP_DESCRIBE, group(DESCRIBE)),
                 row(ApiKeys.OFFSET_COMMIT, group(READ), topic(READ)),
                 row(ApiKeys.OFFSET_FETCH, group(DESCRIBE), topic(DESCRIBE)),
                 row(ApiKeys.OFFSET_DELETE, group(DELETE), topic(READ)),

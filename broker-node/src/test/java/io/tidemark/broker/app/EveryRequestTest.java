@@ -101,6 +101,8 @@ class EveryRequestTest {
             right(ApiKeys.DESCRIBE_CLUSTER, Set.of(NONE), Set.of(NONE)),
             right(ApiKeys.CONSUMER_GROUP_HEARTBEAT, Set.of(INVALID_REQUEST), Set.of(UNSUPPORTED_ASSIGNOR)),
             right(ApiKeys.CONSUMER_GROUP_DESCRIBE, Set.of(), Set.of(GROUP_ID_NOT_FOUND)),
+            right(ApiKeys.STREAMS_GROUP_HEARTBEAT, Set.of(INVALID_REQUEST), Set.of(INVALID_REQUEST)),
+            right(ApiKeys.STREAMS_GROUP_DESCRIBE, Set.of(), Set.of(GROUP_ID_NOT_FOUND)),
             right(ApiKeys.DELETE_RECORDS, Set.of(), Set.of(OFFSET_OUT_OF_RANGE)),
             // No client has asked for a transaction coordinator, so there is none.
             right(ApiKeys.INIT_PRODUCER_ID, Set.of(INVALID_REQUEST), Set.of(NOT_COORDINATOR)),

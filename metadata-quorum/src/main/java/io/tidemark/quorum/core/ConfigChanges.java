@@ -43,6 +43,8 @@ final class ConfigChanges {
             BrokerDefaults.standard("cleanup.policy"),
             "log.cleanup.policy",
             BrokerDefaults.standard("cleanup.policy"),
+            "streams.rack.aware.assignment.tags",
+            "",
             ThrottledReplicas.LEADER_KEY,
             "",
             ThrottledReplicas.FOLLOWER_KEY,
@@ -190,7 +192,7 @@ final class ConfigChanges {
     }
 
     /** @param keys named in the request; values that were set before are not checked again */
-    private static Problem problem(
+    private Problem problem(
             ConfigResource resource, Map<String, String> before, Map<String, String> after, Set<String> keys) {
         if (resource.type() == ConfigResource.Type.BROKER) {
             return brokerProblem(resource, before, after, keys);
@@ -198,7 +200,7 @@ final class ConfigChanges {
         Map<String, String> given = new TreeMap<>(after);
         given.keySet().retainAll(keys);
         String wrong = resource.type() == ConfigResource.Type.GROUP
-                ? GroupConfigRules.problem(given)
+                ? GroupConfigRules.problem(given, image.level())
                 : TopicConfigRules.problem(given);
         if (wrong == null && resource.type() == ConfigResource.Type.TOPIC) {
             wrong = TopicConfigRules.conflict(after);

@@ -1,11 +1,13 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.model.WholeNumbers;
+import io.tidemark.model.metadata.MetadataLevel;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Checks the configuration keys of consumer groups and their values. Brokers check their own limits on these values,
+ * Checks the configuration keys of groups and their values. Brokers check their own limits on these values,
  * which are set in the brokers' files.
  */
 final class GroupConfigRules {
@@ -14,20 +16,36 @@ final class GroupConfigRules {
     private static final Predicate<String> BOOLEAN =
             value -> value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false");
 
-    private static final Map<String, Predicate<String>> KEYS = Map.of(
-            "consumer.assignment.interval.ms", NOT_NEGATIVE_INT,
-            "consumer.assignor.offload.enable", BOOLEAN,
-            "consumer.heartbeat.interval.ms", POSITIVE_INT,
-            "consumer.session.timeout.ms", POSITIVE_INT);
+    private static final Predicate<String> TEXT = value -> true;
+
+    private static final Map<String, Predicate<String>> KEYS = Map.ofEntries(
+            Map.entry("consumer.assignment.interval.ms", NOT_NEGATIVE_INT),
+            Map.entry("consumer.assignor.offload.enable", BOOLEAN),
+            Map.entry("consumer.heartbeat.interval.ms", POSITIVE_INT),
+            Map.entry("consumer.session.timeout.ms", POSITIVE_INT),
+            Map.entry("streams.acceptable.recovery.lag", WholeNumbers.between(0, Long.MAX_VALUE)),
+            Map.entry("streams.assignment.interval.ms", NOT_NEGATIVE_INT),
+            Map.entry("streams.assignor.name", TEXT),
+            Map.entry("streams.assignor.offload.enable", BOOLEAN),
+            Map.entry("streams.heartbeat.interval.ms", POSITIVE_INT),
+            Map.entry("streams.initial.rebalance.delay.ms", NOT_NEGATIVE_INT),
+            Map.entry("streams.num.standby.replicas", NOT_NEGATIVE_INT),
+            Map.entry("streams.num.warmup.replicas", NOT_NEGATIVE_INT),
+            Map.entry("streams.rack.aware.assignment.tags", TEXT),
+            Map.entry("streams.session.timeout.ms", POSITIVE_INT),
+            Map.entry("streams.task.offset.interval.ms", POSITIVE_INT));
 
     private GroupConfigRules() {}
 
     /** Returns the first problem of a group's configuration, in order of keys, or null. */
-    static String problem(Map<String, String> configs) {
+    static String problem(Map<String, String> configs, int level) {
         for (Map.Entry<String, String> config : new TreeMap<>(configs).entrySet()) {
             Predicate<String> legal = KEYS.get(config.getKey());
             if (legal == null) {
                 return "unknown group config name: " + config.getKey();
+            }
+            if (config.getKey().startsWith("streams.") && level < MetadataLevel.STREAMS_GROUPS) {
+                return MetadataLevel.streamsProblem(level);
             }
             if (!legal.test(config.getValue())) {
                 return "invalid value " + config.getValue() + " for configuration " + config.getKey();

@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.QuorumCommand.ConfigEdit.Kind;
 import io.tidemark.model.metadata.QuorumReply.Rows;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -321,6 +322,13 @@ class ConfigChangesTest {
         }
         assertThat(alter(change(ConfigResource.broker(77), set("log.retention.ms", "5"))))
                 .containsExactly(ErrorCode.BROKER_ID_NOT_REGISTERED);
+    }
+
+    @Test
+    void keysOfStreamsGroupsWaitForTheirLevel() {
+        Map<String, String> standby = Map.of("streams.num.standby.replicas", "1");
+        assertThat(GroupConfigRules.problem(standby, 3)).contains("tidemark.metadata.level=4");
+        assertThat(GroupConfigRules.problem(standby, 4)).isNull();
     }
 
     @Test

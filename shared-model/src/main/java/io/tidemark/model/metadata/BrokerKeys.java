@@ -2,6 +2,7 @@ package io.tidemark.model.metadata;
 
 import io.tidemark.config.AddressCounts;
 import io.tidemark.config.CleanerConfig;
+import io.tidemark.config.GroupKeys;
 import io.tidemark.config.KafkaKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.Keys;
@@ -42,7 +43,7 @@ public final class BrokerKeys {
     private BrokerKeys() {}
 
     public static boolean contains(String key) {
-        return OWN.containsKey(key);
+        return OWN.containsKey(key) || GroupKeys.DYNAMIC.contains(key);
     }
 
     /** True if only the cluster as a whole can have a value, because the controllers act on it. */
@@ -70,6 +71,12 @@ public final class BrokerKeys {
 
     /** True if the key may have this value. */
     public static boolean legal(String key, String value) {
+        if (GroupKeys.LEAST.containsKey(key)) {
+            return WholeNumbers.between(GroupKeys.LEAST.get(key), Integer.MAX_VALUE)
+                    .test(value);
+        } else if (GroupKeys.DYNAMIC.contains(key)) {
+            return value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false");
+        }
         Key.Range range = OWN.get(key).range();
         return range == null
                 ? parses(value, key.equals(CleanerConfig.RATE) ? CleanerConfig::rate : AddressCounts::parse)

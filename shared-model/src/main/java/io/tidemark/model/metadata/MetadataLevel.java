@@ -19,7 +19,7 @@ import java.util.TreeMap;
  *         hand-overs of slow leaders; merges of compacted segments
  * 3       ACLs, SCRAM credentials and client quotas; transactions
  * 4       the comparison of logs after the loss of a whole ISR; settled offsets, and compacted logs without
- *         tombstones, markers and transactional flags; the health ports of brokers
+ *         tombstones, markers and transactional flags; the health ports of brokers; streams groups
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -71,7 +71,18 @@ public final class MetadataLevel {
     /** Registrations with the endpoint {@link Endpoint#HEALTH}, which older tools would show as a listener. */
     public static final int HEALTH_ENDPOINT = 4;
 
+    /** Streams groups and their configuration: an older broker could not serve one as its coordinator (Q1.5). */
+    public static final int STREAMS_GROUPS = 4;
+
     private MetadataLevel() {}
+
+    /** Explains why a cluster of that level has no streams groups; null if it has. */
+    public static String streamsProblem(int level) {
+        return level >= STREAMS_GROUPS
+                ? null
+                : "streams groups need " + FEATURE + "=" + STREAMS_GROUPS + ", and the cluster has " + level
+                        + ": upgrade all nodes, then raise the level";
+    }
 
     /** Explains why this version cannot read metadata of that level; null if it can. */
     public static String problem(int level) {

@@ -66,10 +66,8 @@ final class BrokerConfigs {
         names.addAll(common.keySet());
         List<Value> values = new ArrayList<>();
         for (String name : names) {
-            List<Origin> origins = new ArrayList<>();
+            List<Origin> origins = setByRequests(name, image);
             List<String> units = units(name);
-            add(origins, units, own, ConfigSource.DYNAMIC_BROKER_CONFIG);
-            add(origins, units, common, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
             add(origins, units, given, ConfigSource.STATIC_BROKER_CONFIG);
             add(origins, units, standards, ConfigSource.DEFAULT_CONFIG);
             // As in Kafka, a value in another unit is listed after the key's own value but does not replace it.
@@ -90,6 +88,15 @@ final class BrokerConfigs {
                         key(name),
                         List.of(new Origin(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG)))));
         return values;
+    }
+
+    /** Returns the values of one key that requests have set for this broker and for all, the effective one first. */
+    List<Origin> setByRequests(String name, ClusterImage image) {
+        List<Origin> origins = new ArrayList<>();
+        List<String> units = units(name);
+        add(origins, units, image.configs(ConfigResource.broker(brokerId)), ConfigSource.DYNAMIC_BROKER_CONFIG);
+        add(origins, units, image.configs(ConfigResource.CLUSTER_DEFAULT), ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+        return origins;
     }
 
     private Key key(String name) {

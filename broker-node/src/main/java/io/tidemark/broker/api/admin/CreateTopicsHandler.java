@@ -100,16 +100,16 @@ final class CreateTopicsHandler implements ApiHandler {
         return rights.hasOnCluster(AclOperation.CREATE) || rights.may(AclOperation.CREATE, ResourceType.TOPIC, topic);
     }
 
-    private record Refusal(Errors error, String message) {}
+    record Refusal(Errors error, String message) {}
 
     /** Returns the requested configuration. The last value of a repeated key is used. */
-    private static Map<String, String> configs(CreatableTopic topic) {
+    static Map<String, String> configs(CreatableTopic topic) {
         Map<String, String> configs = new HashMap<>();
         topic.configs().forEach(config -> configs.put(config.name(), config.value()));
         return configs;
     }
 
-    private static Refusal refusal(CreatableTopic topic, Map<String, String> configs) {
+    static Refusal refusal(CreatableTopic topic, Map<String, String> configs) {
         try {
             Topic.validate(topic.name());
         } catch (InvalidTopicException e) {
@@ -172,7 +172,7 @@ final class CreateTopicsHandler implements ApiHandler {
         return topic.partitions() == DEFAULT ? defaultPartitions : topic.partitions();
     }
 
-    private static QuorumCommand.NewTopic newTopic(CreatableTopic topic, Map<String, String> configs) {
+    static QuorumCommand.NewTopic newTopic(CreatableTopic topic, Map<String, String> configs) {
         List<CreatableReplicaAssignment> sorted = new ArrayList<>();
         topic.assignments().forEach(sorted::add);
         sorted.sort((a, b) -> Integer.compare(a.partitionIndex(), b.partitionIndex()));

@@ -125,6 +125,7 @@ final class DescribeConfigsHandler implements ApiHandler {
                 if (own.containsKey(key.name())) {
                     origins.add(new TopicConfigs.Origin(key.name(), own.get(key.name()), ConfigSource.GROUP_CONFIG));
                 }
+                origins.addAll(brokerConfigs.setByRequests(key.brokerKey(), now));
                 if (key.brokers() != null) {
                     origins.add(
                             new TopicConfigs.Origin(key.brokerKey(), key.brokers(), ConfigSource.STATIC_BROKER_CONFIG));

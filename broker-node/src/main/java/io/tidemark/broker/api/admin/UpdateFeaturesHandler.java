@@ -4,12 +4,14 @@ import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterFeatures;
 import io.tidemark.broker.controllers.QuorumMembership;
 import io.tidemark.broker.net.Call;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.UpdateFeaturesRequest;
@@ -22,11 +24,14 @@ import org.apache.kafka.common.requests.UpdateFeaturesResponse;
  * invalid, none is changed.
  */
 final class UpdateFeaturesHandler implements ApiHandler {
+    private final Supplier<ClusterImage> image;
     private final QuorumRequest quorum;
     private final QuorumMembership members;
     private final ClusterFeatures features;
 
-    UpdateFeaturesHandler(QuorumRequest quorum, QuorumMembership members, ClusterFeatures features) {
+    UpdateFeaturesHandler(
+            Supplier<ClusterImage> image, QuorumRequest quorum, QuorumMembership members, ClusterFeatures features) {
+        this.image = image;
         this.features = features;
         this.quorum = quorum;
         this.members = members;
@@ -40,7 +45,8 @@ final class UpdateFeaturesHandler implements ApiHandler {
             if (update.feature().equals(MetadataLevel.FEATURE)) {
                 metadata = update;
             } else {
-                String problem = features.problemWith(update.feature(), update.versionLevel());
+                String problem = features.problemWith(
+                        update.feature(), update.versionLevel(), image.get().level());
                 if (problem != null) {
                     answer(call, new ApiError(Errors.INVALID_UPDATE_VERSION, problem));
                     return;

@@ -121,7 +121,7 @@ final class NamedGroups {
      * @param question returns the request to the coordinator about the allowed groups
      * @param error returns the row of a group that has an error
      */
-    private <R> void answer(
+    <R> void answer(
             Call call,
             AclOperation operation,
             List<String> ids,

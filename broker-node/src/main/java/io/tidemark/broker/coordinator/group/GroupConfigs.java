@@ -20,14 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configurations of single consumer groups, which override the broker's properties for all groups. Validates them
+ * The configurations of single groups, which override the broker's properties for all groups. Validates them
  * by Kafka's rules and passes them to the group coordinator.
  */
 public final class GroupConfigs {
     private static final Logger LOG = LoggerFactory.getLogger(GroupConfigs.class);
-    /** Kafka has keys for groups of other types, too, but this broker supports consumer groups only. */
-    private static final String PREFIX = "consumer.";
-
     private final GroupSettings settings;
     private final GroupConfigManager manager;
     private Map<String, Map<String, String>> followed = Map.of();
@@ -58,13 +55,18 @@ public final class GroupConfigs {
             String standard,
             String brokerKey) {}
 
+    /** Kafka has keys for share groups, too. */
+    private static boolean isOffered(String key) {
+        return key.startsWith("consumer.") || key.startsWith("streams.");
+    }
+
     /** All keys, sorted by name. */
     public List<Key> keys() {
         List<Key> keys = new ArrayList<>();
         new TreeMap<>(GroupConfig.CONFIG_DEF.configKeys()).forEach((name, definition) -> {
             String brokerKey = GroupConfig.brokerSynonym(name).orElse(name);
             // Kafka has internal keys for its own tests, and shows them only if they are set.
-            if (name.startsWith(PREFIX) && (!GroupConfig.isInternal(name) || settings.given(brokerKey) != null)) {
+            if (isOffered(name) && (!GroupConfig.isInternal(name) || settings.given(brokerKey) != null)) {
                 String standard = GroupSettings.defaultOf(brokerKey);
                 keys.add(new Key(
                         name,
@@ -86,7 +88,7 @@ public final class GroupConfigs {
      */
     public Optional<String> problem(Map<String, String> whole) {
         for (String key : whole.keySet()) {
-            if (!key.startsWith(PREFIX)) {
+            if (!isOffered(key)) {
                 return Optional.of("Unknown group config name: " + key);
             }
         }

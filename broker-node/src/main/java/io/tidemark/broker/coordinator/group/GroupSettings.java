@@ -3,12 +3,12 @@ package io.tidemark.broker.coordinator.group;
 import io.tidemark.config.GroupKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.NodeRole;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
@@ -32,7 +32,9 @@ public final class GroupSettings {
     private final Map<String, String> given;
     private final GroupCoordinatorConfig coordinator;
     private final ShareGroupConfig share;
+    private final ChangingDefaults parsed;
     private final boolean consumerProtocol;
+    private final boolean streamsProtocol;
 
     /**
      * Throws Kafka's ConfigException or IllegalArgumentException if Kafka would refuse a value; the message names the
@@ -40,7 +42,7 @@ public final class GroupSettings {
      */
     public GroupSettings(Map<String, String> given) {
         this.given = Map.copyOf(given);
-        AbstractConfig parsed = new AbstractConfig(KEYS, new HashMap<>(given), false);
+        this.parsed = new ChangingDefaults(KEYS, given);
         this.coordinator = new GroupCoordinatorConfig(parsed);
         this.share = new ShareGroupConfig(parsed);
         List<String> protocols = parsed.getList(PROTOCOLS);
@@ -48,6 +50,19 @@ public final class GroupSettings {
             throw new IllegalArgumentException(PROTOCOLS + " must contain classic");
         }
         this.consumerProtocol = protocols.contains("consumer");
+        this.streamsProtocol = protocols.contains("streams");
+    }
+
+    ChangingDefaults defaults() {
+        return parsed;
+    }
+
+    /** Q1.5: says why this broker serves no streams groups at that metadata level; empty if it does. */
+    Optional<String> streamsRefusal(int level) {
+        if (!streamsProtocol) {
+            return Optional.of("streams groups are turned off: add streams to " + PROTOCOLS + " of the brokers");
+        }
+        return Optional.ofNullable(MetadataLevel.streamsProblem(level));
     }
 
     /** True if groups may use the consumer protocol. */
@@ -102,7 +117,7 @@ public final class GroupSettings {
                 null,
                 List.of(),
                 Set.of(NodeRole.BROKER),
-                Key.Change.NEVER,
+                GroupKeys.DYNAMIC.contains(name) ? Key.Change.BROKER : Key.Change.NEVER,
                 null,
                 definition.documentation);
     }

@@ -125,6 +125,11 @@ public final class Groups implements AutoCloseable {
         return settings.consumerProtocol();
     }
 
+    /** Says why this broker serves no streams groups now; empty if it does. */
+    public Optional<String> streamsRefusal() {
+        return settings.streamsRefusal(image.get().level());
+    }
+
     /** The configurations of single groups. */
     public GroupConfigs configs() {
         return configs;
@@ -193,6 +198,7 @@ public final class Groups implements AutoCloseable {
 
     /** Called after the image was passed to the partitions. Blocks only when it starts the coordinator. */
     public synchronized void published(ClusterImage newer) {
+        settings.defaults().follow(newer, brokerId);
         configs.follow(newer);
         TopicState topic = newer.topic(OffsetsPartitions.TOPIC);
         int partitionCount = topic == null ? 0 : topic.partitions().size();

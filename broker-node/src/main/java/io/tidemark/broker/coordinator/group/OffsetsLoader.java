@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -46,6 +47,9 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final long COMPARISON_WAIT_MS = 100;
     /** The loader reports progress after this many offsets, so that the coordinator can drop older snapshots. */
     private static final long FINISH_EVERY = 16_384;
+
+    /** Q1.9: Kafka's coordinator has no exception of its own for a record of another kind of group. */
+    private static final Pattern OTHER_KIND = Pattern.compile("is not a (consumer|streams) group\\.?$");
 
     private final OffsetsPartitions partitions;
     private final Elections elections;
@@ -286,6 +290,14 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
                     coordinator.replay(record.offset(), producerId, batch.producerEpoch(), replayed);
                 } catch (Deserializer.UnknownRecordTypeException e) {
                     LOG.warn("{}: skipping a record of the unknown type {}", tp, e.unknownType());
+                } catch (IllegalStateException e) {
+                    if (record.hasValue()
+                            || !OTHER_KIND
+                                    .matcher(String.valueOf(e.getMessage()))
+                                    .find()) {
+                        throw e;
+                    }
+                    LOG.debug("{}: the tombstone at offset {} has nothing to delete", tp, record.offset(), e);
                 }
             }
         }

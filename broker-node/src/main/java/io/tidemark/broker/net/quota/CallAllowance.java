@@ -94,8 +94,9 @@ final class CallAllowance implements Allowance {
     public synchronized boolean takePartitions(long partitions) {
         if (volume == null || partitions == 0) {
             return true;
-        } else if (call.header().apiKey() == ApiKeys.METADATA) {
-            // No throttle: the connection also carries the client's records for topics that exist.
+        } else if (call.header().apiKey() == ApiKeys.METADATA
+                || call.header().apiKey() == ApiKeys.STREAMS_GROUP_HEARTBEAT) {
+            // No throttle: the connection also carries the client's records for topics that exist, or its heartbeats.
             return volume.chargeIfAffordable((double) partitions, now()) == 0;
         } else if (knowsRefusal()) {
             return !throttle(volume, volume.chargeIfAffordable((double) partitions, now()));

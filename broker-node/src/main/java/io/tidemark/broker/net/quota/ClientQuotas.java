@@ -80,7 +80,8 @@ public final class ClientQuotas implements MetricSource {
         return switch (api) {
             case PRODUCE -> QuotaKind.PRODUCE;
             case FETCH -> QuotaKind.FETCH;
-            case CREATE_TOPICS, DELETE_TOPICS, CREATE_PARTITIONS, METADATA -> QuotaKind.MUTATION;
+            case CREATE_TOPICS, DELETE_TOPICS, CREATE_PARTITIONS, METADATA, STREAMS_GROUP_HEARTBEAT ->
+                QuotaKind.MUTATION;
             default -> null;
         };
     }

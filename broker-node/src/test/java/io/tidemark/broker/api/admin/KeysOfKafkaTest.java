@@ -42,13 +42,17 @@ class KeysOfKafkaTest {
             "follower.replication.throttled.rate",
             "group.consumer.assignor.offload.enable",
             "group.consumer.regex.refresh.interval.ms",
+            "group.streams.acceptable.recovery.lag",
+            "group.streams.assignor.offload.enable",
+            "group.streams.max.warmup.replicas",
+            "group.streams.min.task.offset.interval.ms",
+            "group.streams.num.warmup.replicas",
+            "group.streams.task.offset.interval.ms",
             "leader.replication.throttled.rate",
             "producer.id.expiration.check.interval.ms");
 
     /** Keys that requests can change in Kafka but not here, with the reason. */
     private static final Map<String, String> FIXED_HERE = Map.of(
-            "group.consumer.assignment.interval.ms", "the coordinator is given its configuration when it starts",
-            "group.coordinator.cached.buffer.max.bytes", "the coordinator is given its configuration when it starts",
             "listener.security.protocol.map", "listeners are opened when the broker starts",
             "listeners", "listeners are opened when the broker starts",
             "num.network.threads", "each loop owns its partitions from the start on",

@@ -8,6 +8,7 @@ import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.api.TestApis;
 import io.tidemark.broker.api.TestBroker;
+import io.tidemark.broker.app.StreamsMember;
 import io.tidemark.broker.coordinator.group.GroupSettings;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.coordinator.transaction.TransactionLevel;
@@ -18,6 +19,7 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -42,6 +44,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -93,7 +96,7 @@ class GroupApisTest {
                 () -> Long.MAX_VALUE,
                 Optional.empty());
         apis = GroupApis.register(
-                        TestApis.builder(quorum),
+                        StreamsApis.register(TestApis.builder(quorum), groups, (call, topics, retryMs) -> Map.of()),
                         quorum,
                         1,
                         groups,
@@ -142,6 +145,7 @@ class GroupApisTest {
     }
 
     private void everyAnswerCanBeWritten() throws Exception {
+        quorum.apply(new MetadataRecord.LevelFinalized(MetadataLevel.LATEST));
         int tried = 0;
         for (ApiKeys key : apis.apis()) {
             for (short version = key.oldestVersion();
@@ -204,6 +208,8 @@ class GroupApisTest {
                         .setSubscribedTopicNames(List.of("t"))
                         .setTopicPartitions(List.of());
             case CONSUMER_GROUP_DESCRIBE -> new ConsumerGroupDescribeRequestData().setGroupIds(List.of("g"));
+            case STREAMS_GROUP_HEARTBEAT -> StreamsMember.joining("g", StreamsMember.topology("t"));
+            case STREAMS_GROUP_DESCRIBE -> new StreamsGroupDescribeRequestData().setGroupIds(List.of("g"));
             case DESCRIBE_GROUPS -> new DescribeGroupsRequestData().setGroups(List.of("g"));
             case LIST_GROUPS -> new ListGroupsRequestData();
             case DELETE_GROUPS -> new DeleteGroupsRequestData().setGroupsNames(List.of("g"));
@@ -345,5 +351,20 @@ class GroupApisTest {
         FindCoordinatorResponse response =
                 (FindCoordinatorResponse) answer(ApiKeys.FIND_COORDINATOR, version, find(version, type, "g"));
         return response.coordinators().get(0);
+    }
+
+    /** Q1.5 */
+    @Test
+    void streamsGroupsWaitForTheirMetadataLevel() throws Exception {
+        for (int level = MetadataLevel.STREAMS_GROUPS - 1; level <= MetadataLevel.STREAMS_GROUPS; level++) {
+            quorum.apply(new MetadataRecord.LevelFinalized(level));
+            for (ApiKeys key : List.of(ApiKeys.STREAMS_GROUP_HEARTBEAT, ApiKeys.STREAMS_GROUP_DESCRIBE)) {
+                assertThat(answer(key, (short) 0, body(key, (short) 0)).errorCounts())
+                        .containsOnlyKeys(
+                                level < MetadataLevel.STREAMS_GROUPS
+                                        ? Errors.UNSUPPORTED_VERSION
+                                        : Errors.NOT_COORDINATOR);
+            }
+        }
     }
 }

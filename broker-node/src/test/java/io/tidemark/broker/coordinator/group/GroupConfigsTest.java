@@ -2,6 +2,7 @@ package io.tidemark.broker.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.config.GroupKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MetadataEntry;
@@ -10,8 +11,12 @@ import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The coordinator receives a group's own configuration, and its removal. */
 @Tag("core")
@@ -22,8 +27,11 @@ class GroupConfigsTest {
     private ClusterImage image = ClusterImage.EMPTY;
 
     private void set(String key, String value) {
-        MetadataRecord record =
-                new MetadataRecord.ConfigSet(new ConfigResource(ConfigResource.Type.GROUP, "g"), key, value);
+        set(new ConfigResource(ConfigResource.Type.GROUP, "g"), key, value);
+    }
+
+    private void set(ConfigResource resource, String key, String value) {
+        MetadataRecord record = new MetadataRecord.ConfigSet(resource, key, value);
         MetadataEntry.Cause cause = new MetadataEntry.Cause("test", -1, -1, "", "");
         image = image.apply(
                 image.index() + 1, new MetadataEntry(image.tip(), 1, cause, List.of(record), new QuorumReply.Done()));
@@ -54,5 +62,38 @@ class GroupConfigsTest {
         assertThat(configs.problem(Map.of("consumer.heartbeat.interval.ms", "50000")))
                 .isPresent();
         assertThat(configs.problem(Map.of("no.such.key", "1"))).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({",,700", "2000,,2000", "2000,3000,3000", "99999,,15000", "soon,,700"})
+    void defaultsChangeWhileTheBrokerRuns(String ofAll, String ofThis, int effective) {
+        String key = "group.streams.assignment.interval.ms";
+        GroupSettings settings = new GroupSettings(Map.of(key, "700"));
+        set(ConfigResource.CLUSTER_DEFAULT, key, "1");
+        settings.defaults().follow(image, 1);
+        set(ConfigResource.CLUSTER_DEFAULT, key, ofAll);
+        set(ConfigResource.broker(1), key, ofThis);
+
+        settings.defaults().follow(image, 1);
+
+        assertThat(settings.coordinator().streamsGroupAssignmentIntervalMs()).isEqualTo(effective);
+    }
+
+    @Test
+    void theSameDefaultsCanChangeAsOnKafka() {
+        assertThat(GroupCoordinatorConfig.RECONFIGURABLE_CONFIGS)
+                .filteredOn(GroupKeys.names()::contains)
+                .containsExactlyInAnyOrderElementsOf(GroupKeys.DYNAMIC);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void switchesChangeWhileTheBrokerRuns(boolean on) {
+        GroupSettings settings = new GroupSettings(Map.of());
+        set(ConfigResource.CLUSTER_DEFAULT, "group.consumer.assignor.offload.enable", String.valueOf(on));
+
+        settings.defaults().follow(image, 1);
+
+        assertThat(settings.coordinator().consumerGroupAssignorOffloadEnable()).isEqualTo(on);
     }
 }
