@@ -65,7 +65,8 @@ public enum ErrorCode {
     INELIGIBLE_REPLICA(107),
     NEW_LEADER_ELECTED(108),
     INVALID_REGISTRATION(119),
-    TRANSACTION_ABORTABLE(120);
+    TRANSACTION_ABORTABLE(120),
+    INVALID_RECORD_STATE(121);
 
     private static final ErrorCode[] ALL = values();
 

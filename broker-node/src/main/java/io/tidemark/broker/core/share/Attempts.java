@@ -1,0 +1,36 @@
+package io.tidemark.broker.core.share;
+
+import io.tidemark.model.Check;
+
+/** Lets one attempt at a time be under way, and waits longer after each failure in a row. */
+public final class Attempts {
+    private static final long FIRST_WAIT_MS = 20;
+
+    private final long longestWaitMs;
+    private boolean underWay;
+    private long waitMs;
+    private long notBeforeMs = Long.MIN_VALUE;
+
+    public Attempts(long longestWaitMs) {
+        this.longestWaitMs = longestWaitMs;
+    }
+
+    /** Returns true if an attempt begins now; {@link #ended} must follow then. */
+    public boolean begin(long nowMs) {
+        boolean due = nowMs >= dueMs();
+        underWay |= due;
+        return due;
+    }
+
+    public void ended(boolean success, long nowMs) {
+        Check.that(underWay, "only an attempt that has begun ends");
+        underWay = false;
+        waitMs = success ? 0 : Math.min(longestWaitMs, Math.max(FIRST_WAIT_MS, waitMs + waitMs / 2));
+        notBeforeMs = nowMs + waitMs;
+    }
+
+    /** The earliest time of the next attempt; {@link Long#MAX_VALUE} while one is under way. */
+    public long dueMs() {
+        return underWay ? Long.MAX_VALUE : notBeforeMs;
+    }
+}

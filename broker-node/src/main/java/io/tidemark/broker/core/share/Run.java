@@ -1,0 +1,79 @@
+package io.tidemark.broker.core.share;
+
+import java.util.Objects;
+
+/**
+ * Consecutive records of a share partition that are in the same state (Q4.1).
+ *
+ * @param origin the range in which the records were first acquired (Q4.7); null if there is none, or if they will not
+ *     be handed out again
+ * @param hold null unless the records are held
+ * @param change the number of the last change that must be written; 0 if there was none since the load
+ */
+public record Run(long first, long last, RecordState state, int deliveries, Span origin, Hold hold, long change) {
+    /** The lock of a member, in monotonic milliseconds. */
+    public record Hold(String member, long sinceMs, long deadlineMs) {}
+
+    /** Returns records that nobody is known to have had. */
+    static Run untouched(long first, long last) {
+        return new Run(first, last, RecordState.AVAILABLE, 0, null, null, 0);
+    }
+
+    public long size() {
+        return last - first + 1;
+    }
+
+    boolean isHeldBy(String member) {
+        return hold != null && hold.member().equals(member);
+    }
+
+    /** Returns the part between these offsets, which must overlap this run. */
+    Run within(long from, long to) {
+        return new Run(Math.max(first, from), Math.min(last, to), state, deliveries, origin, hold, change);
+    }
+
+    Run from(Span range) {
+        return new Run(first, last, state, deliveries, range, hold, change);
+    }
+
+    Run acquired(Hold by) {
+        return new Run(first, last, RecordState.HELD, deliveries + 1, origin, by, change);
+    }
+
+    Run renewed(long deadlineMs) {
+        return new Run(
+                first, last, state, deliveries, origin, new Hold(hold.member(), hold.sinceMs(), deadlineMs), change);
+    }
+
+    Run changedTo(RecordState next, long number) {
+        return new Run(first, last, next, deliveries, next == RecordState.AVAILABLE ? origin : null, null, number);
+    }
+
+    /** True if the next run differs in nothing that matters. */
+    boolean joins(Run next) {
+        return state.done() && next.state.done()
+                || state == next.state
+                        && deliveries == next.deliveries
+                        && Objects.equals(origin, next.origin)
+                        && Objects.equals(hold, next.hold);
+    }
+
+    /** The greater state and deliveries win, so that the result replaces both runs in the stored state, too (Q3.6). */
+    Run joined(Run next) {
+        return new Run(
+                first,
+                next.last,
+                state.code() >= next.state.code() ? state : next.state,
+                Math.max(deliveries, next.deliveries),
+                origin,
+                hold,
+                Math.max(change, next.change));
+    }
+
+    /** Q4.12: a delivery is written when it has ended. */
+    ShareMemory.Stored stored() {
+        return hold == null
+                ? new ShareMemory.Stored(first, last, state.code(), deliveries)
+                : new ShareMemory.Stored(first, last, RecordState.AVAILABLE.code(), deliveries - 1);
+    }
+}

@@ -1,0 +1,139 @@
+package io.tidemark.broker.core.share;
+
+import io.tidemark.model.Check;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Keeps the runs of a share partition, and counts their records. The runs cover the offsets from the start to the end
+ * without a hole, neighbours differ, and the first one is not done (Q4.1, Q4.2).
+ */
+final class Runs {
+    private final NavigableMap<Long, Run> byFirst = new TreeMap<>();
+    private final NavigableMap<Long, Run> availableByLast = new TreeMap<>();
+    private final Map<String, Long> heldByMember = new HashMap<>();
+    private final long[] records = new long[RecordState.values().length];
+    private long start;
+    private long end;
+
+    Runs(long start) {
+        this.start = start;
+        this.end = start;
+    }
+
+    long start() {
+        return start;
+    }
+
+    /** The offset behind the last run. */
+    long end() {
+        return end;
+    }
+
+    Collection<Run> all() {
+        return byFirst.values();
+    }
+
+    long count(RecordState state) {
+        return records[state.ordinal()];
+    }
+
+    long heldBy(String member) {
+        return heldByMember.getOrDefault(member, 0L);
+    }
+
+    /** Returns the first available records at or above the offset. All behind the end are available. */
+    Run availableFrom(long offset) {
+        Map.Entry<Long, Run> found = availableByLast.ceilingEntry(offset);
+        return (found == null ? Run.untouched(end, Long.MAX_VALUE) : found.getValue()).within(offset, Long.MAX_VALUE);
+    }
+
+    /** Returns the parts of runs that lie between these offsets. */
+    List<Run> within(long first, long last) {
+        List<Run> parts = new ArrayList<>();
+        if (last >= start && first < end && start < end) {
+            byFirst.subMap(byFirst.floorKey(Math.max(first, start)), true, last, true)
+                    .values()
+                    .forEach(run -> parts.add(run.within(first, last)));
+        }
+        return parts;
+    }
+
+    /** Replaces the state of the run's records. Those between the end and the run become available (Q3.8). */
+    void put(Run run) {
+        Check.that(
+                start <= run.first() && run.first() <= run.last(),
+                "a run lies above the start offset",
+                start,
+                run.first());
+        if (run.first() > end) {
+            put(Run.untouched(end, run.first() - 1));
+        }
+        clear(run.first(), run.last());
+        end = Math.max(end, run.last() + 1);
+        Run whole = run;
+        Map.Entry<Long, Run> before = byFirst.lowerEntry(run.first());
+        if (before != null && before.getValue().joins(run)) {
+            whole = remove(before.getValue()).joined(run);
+        }
+        Run after = byFirst.get(run.last() + 1);
+        add(after != null && whole.joins(after) ? whole.joined(remove(after)) : whole);
+        dropDone();
+    }
+
+    /** Moves the start up to the offset. */
+    void forgetBelow(long offset) {
+        clear(start, offset - 1);
+        start = offset;
+        end = Math.max(end, offset);
+        dropDone();
+    }
+
+    private void dropDone() {
+        Run first = byFirst.get(start);
+        if (first != null && first.state().done()) {
+            start = remove(first).last() + 1;
+        }
+    }
+
+    private void clear(long first, long last) {
+        Map.Entry<Long, Run> found = byFirst.floorEntry(last);
+        while (found != null && found.getValue().last() >= first) {
+            Run run = remove(found.getValue());
+            if (run.last() > last) {
+                add(run.within(last + 1, run.last()));
+            }
+            if (run.first() < first) {
+                add(run.within(run.first(), first - 1));
+            }
+            found = byFirst.floorEntry(last);
+        }
+    }
+
+    private void add(Run run) {
+        byFirst.put(run.first(), run);
+        if (run.state() == RecordState.AVAILABLE) {
+            availableByLast.put(run.last(), run);
+        }
+        tally(run, run.size());
+    }
+
+    private Run remove(Run run) {
+        byFirst.remove(run.first());
+        availableByLast.remove(run.last());
+        tally(run, -run.size());
+        return run;
+    }
+
+    private void tally(Run run, long more) {
+        records[run.state().ordinal()] += more;
+        if (run.hold() != null) {
+            heldByMember.merge(run.hold().member(), more, (had, added) -> had + added == 0 ? null : had + added);
+        }
+    }
+}
