@@ -5,10 +5,11 @@
 #        scripts/kafka.sh TOOL --help      the tool's own help
 #        scripts/kafka.sh --fetch          only fetch the tools
 #
-# Tools: acls broker-api-versions client-compatibility cluster configs console-consumer console-producer
-#        consumer-groups consumer-perf-test delete-records dump-log e2e-latency features get-offsets groups
-#        leader-election log-dirs metadata-quorum producer-perf-test reassign-partitions replica-verification
-#        streams-groups topics transactions verifiable-consumer verifiable-producer
+# Tools: acls broker-api-versions client-compatibility client-metrics cluster configs console-consumer console-producer
+#        console-share-consumer consumer-groups consumer-perf-test delete-records dump-log e2e-latency features
+#        get-offsets groups leader-election log-dirs metadata-quorum producer-perf-test reassign-partitions
+#        replica-verification share-consumer-perf-test share-groups streams-groups topics transactions
+#        verifiable-consumer verifiable-producer verifiable-share-consumer
 #
 # Example: scripts/kafka.sh topics --list
 #
@@ -29,10 +30,12 @@ case $tool in
   acls) main=AclCommand ;;
   broker-api-versions) main=BrokerApiVersionsCommand ;;
   client-compatibility) main=ClientCompatibilityTest ;;
+  client-metrics) main=ClientMetricsCommand ;;
   cluster) main=ClusterTool ;;
   configs) main=ConfigCommand ;;
   console-consumer) main=consumer.ConsoleConsumer ;;
   console-producer) main=ConsoleProducer ;;
+  console-share-consumer) main=consumer.ConsoleShareConsumer ;;
   consumer-groups) main=consumer.group.ConsumerGroupCommand ;;
   consumer-perf-test) main=ConsumerPerformance ;;
   delete-records) main=DeleteRecordsCommand ;;
@@ -47,11 +50,14 @@ case $tool in
   producer-perf-test) main=ProducerPerformance ;;
   reassign-partitions) main=reassign.ReassignPartitionsCommand ;;
   replica-verification) main=ReplicaVerificationTool ;;
+  share-consumer-perf-test) main=ShareConsumerPerformance ;;
+  share-groups) main=consumer.group.ShareGroupCommand ;;
   streams-groups) main=streams.StreamsGroupCommand ;;
   topics) main=TopicCommand ;;
   transactions) main=TransactionsCommand ;;
   verifiable-consumer) main=VerifiableConsumer ;;
   verifiable-producer) main=VerifiableProducer ;;
+  verifiable-share-consumer) main=VerifiableShareConsumer ;;
   --fetch) main= ;;
   *)
     tools=$(usage | sed -n '/^Tools:/,/^$/p')

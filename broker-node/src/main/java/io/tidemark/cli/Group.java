@@ -10,12 +10,18 @@ import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/** A consumer group or a streams group, with its committed offsets. */
-record Group(ConsumerGroupDescription description, Map<TopicPartition, Long> offsets) {
+/**
+ * A group of any type, with its committed offsets.
+ *
+ * @param unfinished the lag of a share group, which may be done with records beyond its offsets; else empty
+ */
+record Group(
+        ConsumerGroupDescription description, Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> unfinished) {
     private static final String OFFSETS = "__consumer_offsets";
 
     static List<GroupListing> all(Cluster cluster) {
@@ -34,18 +40,9 @@ record Group(ConsumerGroupDescription description, Map<TopicPartition, Long> off
 
     static Optional<Group> find(Cluster cluster, String name) {
         try {
-            ConsumerGroupDescription description = describe(cluster, name);
-            Map<TopicPartition, Long> offsets = new TreeMap<>(Cluster.ORDER);
-            cluster.await(cluster.admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata())
-                    .forEach((partition, committed) -> {
-                        if (committed != null) {
-                            offsets.put(partition, committed.offset());
-                        }
-                    });
             // Kafka 3 describes an unknown group as dead.
-            return description.groupState() == GroupState.DEAD
-                    ? Optional.empty()
-                    : Optional.of(new Group(description, offsets));
+            return Optional.of(ofAnyType(cluster, name))
+                    .filter(group -> group.description.groupState() != GroupState.DEAD);
         } catch (GroupIdNotFoundException e) {
             return Optional.empty();
         } catch (org.apache.kafka.common.errors.TimeoutException e) {
@@ -57,6 +54,22 @@ record Group(ConsumerGroupDescription description, Map<TopicPartition, Long> off
                                     + cluster.liveBrokers().size()));
         } catch (AuthorizationException e) {
             throw new Failure("the group " + name + ": " + Failure.describe(e));
+        }
+    }
+
+    private static Group ofAnyType(Cluster cluster, String name) {
+        try {
+            ConsumerGroupDescription description = describe(cluster, name);
+            Map<TopicPartition, Long> offsets = new TreeMap<>(Cluster.ORDER);
+            cluster.await(cluster.admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata())
+                    .forEach((partition, committed) -> {
+                        if (committed != null) {
+                            offsets.put(partition, committed.offset());
+                        }
+                    });
+            return new Group(description, offsets, Map.of());
+        } catch (GroupIdNotFoundException e) {
+            return ShareGroups.describe(cluster, name);
         }
     }
 
@@ -72,6 +85,15 @@ record Group(ConsumerGroupDescription description, Map<TopicPartition, Long> off
 
     String name() {
         return description.groupId();
+    }
+
+    boolean isShareGroup() {
+        return description.type() == GroupType.SHARE;
+    }
+
+    /** @param next the first offset that the group has yet to finish and the log still has */
+    long lag(TopicPartition partition, long next, long end) {
+        return Math.max(0, Math.min(end - next, unfinished.getOrDefault(partition, Long.MAX_VALUE)));
     }
 
     List<String> topics() {

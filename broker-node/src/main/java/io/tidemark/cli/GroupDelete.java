@@ -34,7 +34,10 @@ final class GroupDelete extends ClientCommand {
             answers.put(
                     group.name(),
                     new OffsetSteps(cluster, terminal, group.name())
-                            .delete(group.offsets().keySet()));
+                            .delete(
+                                    group.isShareGroup()
+                                            ? Set.of()
+                                            : group.offsets().keySet()));
         }
         printDeleted(cluster, answers);
     }

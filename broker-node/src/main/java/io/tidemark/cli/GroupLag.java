@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Shows how far groups are behind, in offsets and as the age of the oldest unread record, and why.")
 final class GroupLag extends ClientCommand {
-    @Parameters(paramLabel = "GROUP", description = "else all consumer groups")
+    @Parameters(paramLabel = "GROUP", description = "else all groups that read topics")
     private List<String> names = new ArrayList<>();
 
     private final Table table =
@@ -37,7 +37,7 @@ final class GroupLag extends ClientCommand {
         names.forEach(name -> add(cluster, Group.named(cluster, name)));
         if (names.isEmpty()) {
             Group.all(cluster).stream()
-                    .filter(group -> Set.of("", "consumer", "streams").contains(group.protocol()))
+                    .filter(group -> Set.of("", "consumer", "streams", "share").contains(group.protocol()))
                     .forEach(listed -> Group.find(cluster, listed.groupId()).ifPresent(group -> add(cluster, group)));
         }
         print(table);
@@ -64,7 +64,7 @@ final class GroupLag extends ClientCommand {
                         state.partition(),
                         group.offsets().get(partition),
                         end,
-                        next.containsKey(partition) ? Math.max(0, end - next.get(partition)) : null,
+                        next.containsKey(partition) ? group.lag(partition, next.get(partition), end) : null,
                         seconds.get(partition),
                         owner == null ? null : owner.clientId(),
                         end == null
@@ -80,7 +80,8 @@ final class GroupLag extends ClientCommand {
         long end = logs.ends().get(partition);
         long committed = group.offsets().getOrDefault(partition, start);
         if (committed > end) {
-            causes.add("the offset is beyond the end of the log, so auto.offset.reset decides");
+            causes.add("the offset is beyond the end of the log, so "
+                    + (group.isShareGroup() ? "the group begins at the end" : "auto.offset.reset decides"));
         } else if (committed < start) {
             causes.add("up to " + Text.count(start - committed, "record") + " deleted unread");
         }

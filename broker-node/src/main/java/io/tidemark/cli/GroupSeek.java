@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -34,6 +35,9 @@ final class GroupSeek extends ClientCommand {
             description = "else all topics in which the group has offsets; needed for a new group")
     private Set<String> topics = new TreeSet<>();
 
+    @Option(names = "--share", description = "makes a new group a share group")
+    private boolean share;
+
     @Mixin
     private PartitionChoice choice;
 
@@ -43,6 +47,10 @@ final class GroupSeek extends ClientCommand {
     @Override
     void run(Cluster cluster) throws IOException {
         Optional<Group> group = topics.isEmpty() ? Optional.of(Group.named(cluster, name)) : Group.find(cluster, name);
+        boolean ofShareGroup = group.map(Group::isShareGroup).orElse(share);
+        if (share && !ofShareGroup) {
+            throw new Failure("the group " + name + " exists, and is no share group; choose another name");
+        }
         group.ifPresent(Group::requireNoMembers);
         Collection<String> chosen = topics.isEmpty() ? group.orElseThrow().topics() : topics;
         if (chosen.isEmpty()) {
@@ -66,7 +74,13 @@ final class GroupSeek extends ClientCommand {
                     Math.max(0, -moved));
         });
         confirmation.require(terminal, table.lines());
-        new OffsetSteps(cluster, terminal, name).set(offsets);
+        if (ofShareGroup) {
+            cluster.await(cluster.admin
+                    .alterShareGroupOffsets(name, Maps.transformValues(offsets, OffsetAndMetadata::offset))
+                    .all());
+        } else {
+            new OffsetSteps(cluster, terminal, name).set(offsets);
+        }
         print(
                 Table.object("group", name, "offsets", table.rows()),
                 List.of("set " + Text.count(offsets.size(), "offset") + " of "

@@ -76,6 +76,7 @@ class ArchitectureTest {
             "controllers",
             "core.replica",
             "core.transaction",
+            "core.share",
             "storage.directory",
             "storage.log",
             "storage.io");
@@ -185,6 +186,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void rulesOfShareGroupsArePure() {
+        isPure("core.share");
+    }
+
+    @Test
     void eachLayerUsesOnlyThoseBelowIt() {
         for (int i = 0; i < LAYERS.size(); i++) {
             usesBelow(BROKER, LAYERS.get(i), with(LAYERS.subList(i + 1, LAYERS.size())))
@@ -232,11 +238,15 @@ class ArchitectureTest {
         // Both ends of a connection share one transport, and the core's types that it carries.
         uses("net.peer", with(PARTITIONS, "net", "security.login", "storage.scrub"))
                 .check(MAIN);
+        uses("coordinator.state", with(PARTITIONS)).check(MAIN);
         // The only adapter to Kafka's group coordinator.
-        uses("coordinator.group", with(PARTITIONS)).check(MAIN);
-        uses("coordinator.transaction", with(PARTITIONS, "net.peer")).check(MAIN);
-        for (String api : List.of("api", "api.records", "api.admin", "api.groups", "api.transactions")) {
-            uses(api, with(PARTITIONS, "api", "security.access", "net", "coordinator.group", "coordinator.transaction"))
+        uses("coordinator.group", with(PARTITIONS, "coordinator.state")).check(MAIN);
+        uses("coordinator.transaction", with(PARTITIONS, "coordinator.state", "net.peer"))
+                .check(MAIN);
+        uses("coordinator.share", with(PARTITIONS, "coordinator.state", "coordinator.group", "net", "net.peer"))
+                .check(MAIN);
+        for (String api : List.of("api", "api.records", "api.admin", "api.groups", "api.transactions", "api.share")) {
+            uses(api, with(PARTITIONS, "api", "security.access", "net", "coordinator.*"))
                     .check(MAIN);
         }
         // Reads the state of running parts, and changes nothing.
@@ -246,6 +256,8 @@ class ArchitectureTest {
                                 PARTITIONS,
                                 "api",
                                 "api.records",
+                                "api.share",
+                                "coordinator.share",
                                 "coordinator.transaction",
                                 "storage.compaction",
                                 "storage.scrub"))
@@ -340,7 +352,7 @@ class ArchitectureTest {
                 .check(MAIN);
         onlyIn("org.apache.kafka.metadata.authorizer..", BROKER + "security.access..", BROKER + "app..")
                 .check(MAIN);
-        onlyIn("org.apache.kafka.image..", BROKER + "coordinator.group..").check(MAIN);
+        onlyIn("org.apache.kafka.image..", BROKER + "coordinator..").check(MAIN);
     }
 
     @Test

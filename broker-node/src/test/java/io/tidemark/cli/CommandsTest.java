@@ -16,12 +16,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Nested;
@@ -259,6 +263,35 @@ class CommandsTest {
 
         new StreamsMember("counts", StreamsMember.topology("no-input"), request -> call(coordinator, request)).join();
         assertThat(run(0, "group describe counts").out).contains("NotReady");
+    }
+
+    @Test
+    void shareGroupIsDescribedMovedAndDeleted() throws IOException {
+        aged("chores");
+        run(0, "group seek workers --share --topic chores --to start --yes");
+        try (KafkaShareConsumer<String, String> member = new KafkaShareConsumer<>(
+                Map.of(
+                        "bootstrap.servers",
+                        cluster.bootstrapServers(),
+                        "group.id",
+                        "workers",
+                        "share.acknowledgement.mode",
+                        "explicit"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            member.subscribe(List.of("chores"));
+            member.poll(Duration.ofSeconds(60))
+                    .forEach(record -> member.acknowledge(
+                            record, record.offset() == 0 ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT));
+            member.commitSync();
+            assertThat(run(0, "group describe workers").out).contains("1 member, type Share", "chores-0");
+            assertThat(run(0, "group lag").out).containsPattern("workers +chores +0 +0 +3 +1");
+            assertThat(run(1, "group seek workers --to end --yes").err).contains("stop them first");
+        }
+        run(0, "group seek workers --to end --yes");
+        assertThat(run(0, "group lag workers").out).containsPattern("workers +chores +0 +3 +3 +0");
+        run(0, "group delete workers --yes");
+        run(1, "group describe workers");
     }
 
     private AbstractResponse call(int broker, AbstractRequest request) {

@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
  */
 public final class GroupKeys {
     private static final List<String> NAMES = List.of(
+            "errors.deadletterqueue.auto.create.topics.enable",
+            "errors.deadletterqueue.topic.name.prefix",
             "group.consumer.assignment.interval.ms",
             "group.consumer.assignor.offload.enable",
             "group.consumer.assignors",
@@ -35,6 +37,29 @@ public final class GroupKeys {
             "group.max.session.timeout.ms",
             "group.max.size",
             "group.min.session.timeout.ms",
+            "group.share.assignment.interval.ms",
+            "group.share.assignor.offload.enable",
+            "group.share.assignors",
+            "group.share.delivery.count.limit",
+            "group.share.heartbeat.interval.ms",
+            "group.share.initialize.retry.interval.ms",
+            "group.share.max.assignment.interval.ms",
+            "group.share.max.delivery.count.limit",
+            "group.share.max.heartbeat.interval.ms",
+            "group.share.max.partition.max.record.locks",
+            "group.share.max.record.lock.duration.ms",
+            "group.share.max.session.timeout.ms",
+            "group.share.max.share.sessions",
+            "group.share.max.size",
+            "group.share.min.assignment.interval.ms",
+            "group.share.min.delivery.count.limit",
+            "group.share.min.heartbeat.interval.ms",
+            "group.share.min.partition.max.record.locks",
+            "group.share.min.record.lock.duration.ms",
+            "group.share.min.session.timeout.ms",
+            "group.share.partition.max.record.locks",
+            "group.share.record.lock.duration.ms",
+            "group.share.session.timeout.ms",
             "group.streams.acceptable.recovery.lag",
             "group.streams.assignment.interval.ms",
             "group.streams.assignor.offload.enable",
@@ -64,17 +89,40 @@ public final class GroupKeys {
             "offsets.topic.compression.codec",
             "offsets.topic.num.partitions",
             "offsets.topic.replication.factor",
-            "offsets.topic.segment.bytes");
+            "offsets.topic.segment.bytes",
+            "share.coordinator.append.linger.ms",
+            "share.coordinator.cached.buffer.max.bytes",
+            "share.coordinator.cold.partition.snapshot.interval.ms",
+            "share.coordinator.load.buffer.size",
+            "share.coordinator.snapshot.update.records.per.snapshot",
+            "share.coordinator.state.topic.compression.codec",
+            "share.coordinator.state.topic.min.isr",
+            "share.coordinator.state.topic.num.partitions",
+            "share.coordinator.state.topic.prune.interval.ms",
+            "share.coordinator.state.topic.replication.factor",
+            "share.coordinator.state.topic.segment.bytes",
+            "share.coordinator.threads",
+            "share.coordinator.write.timeout.ms",
+            "share.version");
 
     /** The numbers that requests can change while brokers run, each with its least value. */
     public static final Map<String, Integer> LEAST = Map.of(
-            "group.consumer.assignment.interval.ms", 0,
-            "group.coordinator.cached.buffer.max.bytes", 512 * 1024,
-            "group.streams.assignment.interval.ms", 0);
+            "group.consumer.assignment.interval.ms",
+            0,
+            "group.coordinator.cached.buffer.max.bytes",
+            512 * 1024,
+            "group.share.assignment.interval.ms",
+            0,
+            "group.streams.assignment.interval.ms",
+            0,
+            "share.coordinator.cached.buffer.max.bytes",
+            512 * 1024);
 
-    /** All keys that requests can change. Those without a least value are true or false. */
+    /** All keys that requests can change. */
     public static final Set<String> DYNAMIC = NAMES.stream()
-            .filter(key -> LEAST.containsKey(key) || key.endsWith(".assignor.offload.enable"))
+            .filter(key -> LEAST.containsKey(key)
+                    || key.endsWith(".assignor.offload.enable")
+                    || key.startsWith("errors.deadletterqueue."))
             .collect(Collectors.toUnmodifiableSet());
 
     private GroupKeys() {}

@@ -124,6 +124,10 @@ public final class Keys {
     private static List<KeyRow> brokers() {
         return List.of(
                 text("broker.rack", null).says("Rack of this broker; replicas of a partition are spread over racks."),
+                list("metric.reporters", "")
+                        .says("Classes that export the metrics that clients push; other reporters have no effect."),
+                integer("telemetry.max.bytes", 1_048_576, 1, MAX_INT)
+                        .says("Most bytes of metrics in one push of a client."),
                 text("replica.selector.class", null)
                         .says("Class that chooses the replica a consumer reads from; by default it is the leader."),
                 text("inter.broker.listener.name", null).says("Listener that brokers use between themselves."),

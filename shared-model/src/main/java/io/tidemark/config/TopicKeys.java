@@ -11,7 +11,9 @@ public final class TopicKeys {
     private static final String NO_TIERS = "No effect: there is no tiered storage.";
 
     private static final Map<String, String> OWN = Map.ofEntries(
-            Map.entry("errors.deadletterqueue.group.enable", "No effect: there are no share groups yet."),
+            Map.entry(
+                    "errors.deadletterqueue.group.enable",
+                    "True if share groups may write their dead letters to the topic."),
             Map.entry(
                     "follower.replication.throttled.replicas",
                     "Replicas, as partition:broker or * for all, that fetch at most"

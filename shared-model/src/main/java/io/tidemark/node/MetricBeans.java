@@ -118,7 +118,7 @@ final class MetricBeans implements AutoCloseable {
     }
 
     private static boolean ofPartition(MetricName name) {
-        return name.tags().containsKey("partition");
+        return name.tags().containsKey("partition") && !name.tags().containsKey("group");
     }
 
     private Map<MetricName, Bean> beansLike(MetricName name) {

@@ -6,7 +6,7 @@ public interface MetricSink {
 
     /**
      * False if the gauges of single partitions, of which a broker may have a hundred thousand, can be left out. A source
-     * that asks must be its node's only one with the tag {@code partition}.
+     * that asks must be its node's only one with the tag {@code partition} and without {@code group}.
      *
      * @param version grows whenever their names change; at least 0
      */

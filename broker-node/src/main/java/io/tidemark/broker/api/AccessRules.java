@@ -19,7 +19,9 @@ import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -27,6 +29,9 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -67,6 +72,7 @@ final class AccessRules {
     static Rule of(ApiKeys api) {
         return switch (api) {
             case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE, DESCRIBE_CLUSTER -> OPEN;
+            case GET_TELEMETRY_SUBSCRIPTIONS, PUSH_TELEMETRY -> OPEN;
             // U2.11: there are no tokens, so everybody receives the same refusal.
             case CREATE_DELEGATION_TOKEN, RENEW_DELEGATION_TOKEN, EXPIRE_DELEGATION_TOKEN, DESCRIBE_DELEGATION_TOKEN ->
                 OPEN;
@@ -76,6 +82,7 @@ final class AccessRules {
             case DESCRIBE_CONFIGS, ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> BY_ROW;
             case FIND_COORDINATOR, OFFSET_FETCH, LIST_GROUPS, DELETE_GROUPS -> BY_ROW;
             case DESCRIBE_GROUPS, CONSUMER_GROUP_DESCRIBE, STREAMS_GROUP_DESCRIBE -> BY_ROW;
+            case SHARE_GROUP_DESCRIBE, DESCRIBE_SHARE_GROUP_OFFSETS -> BY_ROW;
             case DESCRIBE_TRANSACTIONS, LIST_TRANSACTIONS -> BY_ROW;
 
             case JOIN_GROUP -> group(READ, JoinGroupRequestData.class, JoinGroupRequestData::groupId);
@@ -112,6 +119,27 @@ final class AccessRules {
             case LIST_CONFIG_RESOURCES, DESCRIBE_CLIENT_QUOTAS -> cluster(DESCRIBE_CONFIGS);
             case ALTER_CLIENT_QUOTAS -> cluster(ALTER_CONFIGS);
 
+            default -> ofShareGroups(api);
+        };
+    }
+
+    private static Rule ofShareGroups(ApiKeys api) {
+        return switch (api) {
+            case SHARE_GROUP_HEARTBEAT ->
+                group(READ, ShareGroupHeartbeatRequestData.class, ShareGroupHeartbeatRequestData::groupId)
+                        .and(AccessRules::subscription);
+            case SHARE_FETCH -> group(READ, ShareFetchRequestData.class, ShareFetchRequestData::groupId);
+            case SHARE_ACKNOWLEDGE ->
+                group(READ, ShareAcknowledgeRequestData.class, ShareAcknowledgeRequestData::groupId);
+            case ALTER_SHARE_GROUP_OFFSETS ->
+                group(READ, AlterShareGroupOffsetsRequestData.class, AlterShareGroupOffsetsRequestData::groupId);
+            case DELETE_SHARE_GROUP_OFFSETS ->
+                group(DELETE, DeleteShareGroupOffsetsRequestData.class, DeleteShareGroupOffsetsRequestData::groupId);
+            case INITIALIZE_SHARE_GROUP_STATE,
+                    READ_SHARE_GROUP_STATE,
+                    WRITE_SHARE_GROUP_STATE,
+                    DELETE_SHARE_GROUP_STATE,
+                    READ_SHARE_GROUP_STATE_SUMMARY -> cluster(CLUSTER_ACTION);
             default -> throw new IllegalStateException(api + " has no rule in AccessRules");
         };
     }
@@ -121,8 +149,12 @@ final class AccessRules {
     }
 
     private static <D> Rule group(AclOperation operation, Class<D> data, Function<D, String> id) {
-        return (rights, request) -> unless(
-                rights.may(operation, GROUP, id.apply(data.cast(request.data()))), Errors.GROUP_AUTHORIZATION_FAILED);
+        return (rights, request) -> {
+            String group = id.apply(data.cast(request.data()));
+            return group == null
+                    ? Errors.INVALID_REQUEST
+                    : unless(rights.may(operation, GROUP, group), Errors.GROUP_AUTHORIZATION_FAILED);
+        };
     }
 
     private static <D> Rule transaction(Class<D> data, Function<D, String> id) {
@@ -133,7 +165,9 @@ final class AccessRules {
 
     /** The group coordinator itself limits a regular expression to the topics that the client may describe. */
     private static Errors subscription(Rights rights, AbstractRequest request) {
-        List<String> topics = ((ConsumerGroupHeartbeatRequestData) request.data()).subscribedTopicNames();
+        List<String> topics = request.data() instanceof ShareGroupHeartbeatRequestData share
+                ? share.subscribedTopicNames()
+                : ((ConsumerGroupHeartbeatRequestData) request.data()).subscribedTopicNames();
         return unless(
                 topics == null || topics.stream().allMatch(topic -> rights.may(DESCRIBE, TOPIC, topic)),
                 Errors.TOPIC_AUTHORIZATION_FAILED);

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -128,6 +129,10 @@ public final class ApiDispatcher implements CallHandler {
             // Kafka's consumer would wait forever on an open connection that was meant for its coordinator.
             call.respondAndClose(request.getErrorResponse(0, Errors.REBOOTSTRAP_REQUIRED.exception()));
         } else {
+            if (handlers.containsKey(ApiKeys.PUSH_TELEMETRY)) {
+                call.noteSoftware(new ClientInformation(
+                        request.data().clientSoftwareName(), request.data().clientSoftwareVersion()));
+            }
             int level = image.get().level();
             if (offered.metadataLevel() != level) {
                 offered = offered(level);

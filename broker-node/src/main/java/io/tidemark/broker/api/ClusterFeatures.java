@@ -1,5 +1,6 @@
 package io.tidemark.broker.api;
 
+import io.tidemark.broker.coordinator.group.ShareSettings;
 import io.tidemark.model.metadata.MetadataLevel;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,12 +13,13 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
  * only one level so far. An administrator raises the metadata level after an upgrade ({@code UpdateFeatures}).
  *
  * @param transactionVersion the broker's {@code transaction.version} (T1.1)
+ * @param shareVersion the broker's {@code share.version} (Q2.8)
  */
-public record ClusterFeatures(int transactionVersion) {
+public record ClusterFeatures(int transactionVersion, int shareVersion) {
     private static final String TRANSACTIONS = "transaction.version";
     private static final String STREAMS = "streams.version";
     private static final short LATEST_TRANSACTION_VERSION = 2;
-    static final ClusterFeatures LATEST = new ClusterFeatures(LATEST_TRANSACTION_VERSION);
+    static final ClusterFeatures LATEST = new ClusterFeatures(LATEST_TRANSACTION_VERSION, ShareSettings.LATEST_VERSION);
 
     /** Features with a single level, which cannot be changed. */
     private static final Map<String, Short> FIXED =
@@ -30,6 +32,13 @@ public record ClusterFeatures(int transactionVersion) {
                     ? null
                     : "feature " + feature + " is 1 from " + MetadataLevel.FEATURE + "=" + MetadataLevel.STREAMS_GROUPS
                             + " on; to turn it off, leave streams out of group.coordinator.rebalance.protocols";
+        }
+        if (feature.equals(ShareSettings.VERSION)) {
+            return level == shareVersionAt(metadataLevel)
+                    ? null
+                    : "feature " + feature
+                            + " is set by the key of that name in the configuration of each broker, from "
+                            + MetadataLevel.FEATURE + "=" + MetadataLevel.SHARE_GROUPS + " on";
         }
         if (feature.equals(TRANSACTIONS)) {
             return level == transactionVersion
@@ -55,7 +64,9 @@ public record ClusterFeatures(int transactionVersion) {
                 MetadataLevel.LATEST));
         ranges.put(TRANSACTIONS, new SupportedVersionRange((short) 0, LATEST_TRANSACTION_VERSION));
         ranges.put(STREAMS, new SupportedVersionRange((short) 0, (short) 1));
+        ranges.put(ShareSettings.VERSION, new SupportedVersionRange((short) 0, (short) ShareSettings.LATEST_VERSION));
         Map<String, Short> finalized = new HashMap<>(FIXED);
+        finalized.put(ShareSettings.VERSION, shareVersionAt(metadataLevel));
         finalized.put(STREAMS, streamsVersion(metadataLevel));
         finalized.put(TRANSACTIONS, (short) transactionVersion);
         if (metadataLevel > 0) {
@@ -69,5 +80,9 @@ public record ClusterFeatures(int transactionVersion) {
 
     private static short streamsVersion(int metadataLevel) {
         return (short) (metadataLevel >= MetadataLevel.STREAMS_GROUPS ? 1 : 0);
+    }
+
+    private short shareVersionAt(int metadataLevel) {
+        return (short) (metadataLevel >= MetadataLevel.SHARE_GROUPS ? shareVersion : 0);
     }
 }

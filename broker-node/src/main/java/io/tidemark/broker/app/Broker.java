@@ -117,12 +117,20 @@ public final class Broker {
                 parts.add(new CoordinatorWiring(broker, loops, quorum.link(), network, access));
         parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators));
-        parts.add(new PageWiring(broker, storage.room(), partitions, coordinators.watch()));
+        parts.add(new TelemetryWiring(broker));
+        parts.add(new PageWiring(
+                broker,
+                storage.room(),
+                partitions,
+                coordinators.watch(),
+                coordinators.shares().watch()));
         parts.add(new InService(broker, threads, quorum, partitions, heartbeats, health.machine()));
 
         loops.join(network);
         ApiDispatcher.Builder apis = new ApiDispatcher.Builder(broker.image(), node.clusterId(), broker.id())
-                .features(new ClusterFeatures(config.transactions().version()));
+                .features(new ClusterFeatures(
+                        config.transactions().version(),
+                        coordinators.shares().context().settings().version()));
         parts.register(new Registry(apis, health, jobs));
         this.endpoints = network.bind(quotas.around(interference.around(apis.build())));
     }

@@ -9,6 +9,8 @@ import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.coordinator.group.GroupSettings;
 import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.coordinator.share.GroupPersister;
+import io.tidemark.broker.coordinator.share.LogEnds;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.coordinator.transaction.Transactions;
 import io.tidemark.broker.health.CoordinatorWatch;
@@ -25,6 +27,7 @@ import io.tidemark.node.MonoClock;
 final class CoordinatorWiring implements Part {
     private final BrokerContext broker;
     private final Groups groups;
+    private final ShareWiring shares;
     private final StreamsTopics streamsTopics;
     private final TransactionContext context;
     private final Transactions transactions;
@@ -34,15 +37,21 @@ final class CoordinatorWiring implements Part {
         Partitions partitions = loops.partitions();
         this.broker = broker;
         this.streamsTopics = new StreamsTopics(broker.image(), link, loops.publisher(), MonoClock.SYSTEM);
+        GroupSettings settings = new GroupSettings(broker.config().groups());
+        GroupConfigs configs = new GroupConfigs(settings);
+        this.shares = new ShareWiring(broker, settings.share(), configs, partitions, link, network);
         this.groups = new Groups(
                 broker.id(),
-                new GroupSettings(broker.config().groups()),
+                configs,
                 BrokerSettings.topicDefaults(broker.config()),
                 broker.image(),
                 partitions,
                 link,
                 network.server()::newestConnection,
-                access.authorization().map(Authorization::plugin));
+                new Groups.Services(
+                        access.authorization().map(Authorization::plugin),
+                        new GroupPersister(shares.context(), shares.states()),
+                        new LogEnds(shares.context())));
         this.context = TransactionWiring.context(broker, partitions, link, groups, network);
         this.transactions = new Transactions(context);
     }
@@ -51,7 +60,15 @@ final class CoordinatorWiring implements Part {
     public void register(Registry registry) {
         ApiDispatcher.Builder apis = registry.apis();
         TransactionApis.handlers(context, transactions, groups::partitionOf).forEach(apis::register);
-        GroupApis.register(apis, broker.image(), broker.id(), groups, transactions::partitionOf, context.level());
+        GroupApis.register(
+                apis,
+                broker.image(),
+                broker.id(),
+                groups,
+                transactions::partitionOf,
+                shares.states()::partitionOf,
+                context.level());
+        shares.register(registry, groups);
         StreamsApis.register(apis, groups, streamsTopics::create);
         registry.health().watchesLoads(groups::loadProblems);
         registry.health().watchesLoads(transactions::loadProblems);
@@ -60,6 +77,7 @@ final class CoordinatorWiring implements Part {
     @Override
     public void onImage(ClusterImage image, Removal unknownTopics) {
         groups.published(image);
+        shares.published(image);
         transactions.published(image);
     }
 
@@ -67,6 +85,7 @@ final class CoordinatorWiring implements Part {
     @Override
     public void close() {
         groups.close();
+        shares.states().hosted().close();
     }
 
     GroupConfigs groupConfigs() {
@@ -75,5 +94,9 @@ final class CoordinatorWiring implements Part {
 
     CoordinatorWatch watch() {
         return new CoordinatorWatch(context, transactions);
+    }
+
+    ShareWiring shares() {
+        return shares;
     }
 }

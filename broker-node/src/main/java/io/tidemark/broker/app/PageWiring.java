@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.health.CoordinatorWatch;
 import io.tidemark.broker.health.DiskPressure;
+import io.tidemark.broker.health.QueueWatch;
 import io.tidemark.broker.health.SetAsideReport;
 import io.tidemark.broker.health.WarningsPage;
 import io.tidemark.broker.health.WhyPage;
@@ -10,9 +11,11 @@ import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.config.BrokerConfig;
+import java.util.stream.Stream;
 
 /** Serves {@code /why} and {@code /warnings}, which combine the state of several parts. */
-record PageWiring(BrokerContext broker, DiskRoom room, Partitions partitions, CoordinatorWatch coordinators)
+record PageWiring(
+        BrokerContext broker, DiskRoom room, Partitions partitions, CoordinatorWatch coordinators, QueueWatch queues)
         implements Part {
     @Override
     public void register(Registry registry) {
@@ -29,6 +32,7 @@ record PageWiring(BrokerContext broker, DiskRoom room, Partitions partitions, Co
                         health.departures(),
                         health.machine(),
                         coordinators,
+                        queues,
                         setAside));
         health.add(
                 "/warnings",
@@ -41,6 +45,7 @@ record PageWiring(BrokerContext broker, DiskRoom room, Partitions partitions, Co
                         health.trend(),
                         health.clocks(),
                         health.machine(),
-                        coordinators::warnings));
+                        loop -> Stream.concat(coordinators.warnings(loop).stream(), queues.warnings(loop))
+                                .toList()));
     }
 }

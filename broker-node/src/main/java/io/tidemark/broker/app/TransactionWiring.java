@@ -9,13 +9,17 @@ import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.peer.PeerConnection;
+import io.tidemark.broker.net.peer.PeerLink;
 import io.tidemark.broker.net.peer.PeerSettings;
+import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.TransactionConfig;
+import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.config.TopicConfig;
 
 /** Connects transactions with the other parts of a broker. */
@@ -32,12 +36,6 @@ final class TransactionWiring {
         BrokerConfig config = broker.config();
         NetServer server = network.server();
         TransactionConfig own = config.transactions();
-        PeerSettings peers = new PeerSettings(
-                "broker-" + config.nodeId() + "-transactions",
-                CONNECT_TIMEOUT_MS,
-                REQUEST_TIMEOUT_MS,
-                config.network().requestMaxBytes(),
-                network.peers());
         InternalTopic topic = new InternalTopic(
                 quorum,
                 config.nodeId(),
@@ -60,9 +58,21 @@ final class TransactionWiring {
                 new TransactionLevel(config.nodeId(), broker.image(), quorum, quorum),
                 topic::create,
                 groups::endTransaction,
-                (loop, endpoint) -> PeerConnection.open(server.loops().get(loop.index()), endpoint, peers),
+                peers(config, "transactions", network),
                 System::currentTimeMillis,
                 server::newestConnection);
+    }
+
+    /** Returns a function that opens connections from loops to other brokers. {@code purpose} ends their client id. */
+    static BiFunction<PartitionLoop, Endpoint, PeerLink> peers(
+            BrokerConfig config, String purpose, NetworkWiring network) {
+        PeerSettings settings = new PeerSettings(
+                "broker-" + config.nodeId() + "-" + purpose,
+                CONNECT_TIMEOUT_MS,
+                REQUEST_TIMEOUT_MS,
+                config.network().requestMaxBytes(),
+                network.peers());
+        return (loop, endpoint) -> PeerConnection.open(network.server().loops().get(loop.index()), endpoint, settings);
     }
 
     /** T2.1. */

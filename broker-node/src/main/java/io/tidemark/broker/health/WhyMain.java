@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description =
                 "Asks every broker about a partition: what holds back its high watermark and its last stable offset, why a"
-                        + " replica is not in the ISR, which change is pending, and which was refused.",
+                        + " replica is not in the ISR, which change is pending, which was refused, and which members of"
+                        + " share groups hold its records.",
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the leader answered", "1:no leader answered", "2:usage"})
 public final class WhyMain implements Callable<Integer> {

@@ -36,6 +36,7 @@ public final class WhyPage implements Page {
     private final Departures departures;
     private final SlowMachine machine;
     private final CoordinatorWatch coordinators;
+    private final QueueWatch queues;
     private final SetAsideReport setAside;
 
     /** @param departures as far as this broker has received the entries about them */
@@ -46,7 +47,9 @@ public final class WhyPage implements Page {
             Departures departures,
             SlowMachine machine,
             CoordinatorWatch coordinators,
+            QueueWatch queues,
             SetAsideReport setAside) {
+        this.queues = queues;
         this.setAside = setAside;
         this.coordinators = coordinators;
         this.machine = machine;
@@ -78,6 +81,7 @@ public final class WhyPage implements Page {
         Standing standing = standing(state.id());
         List<CoordinatedTransaction> coordinated =
                 coordinators.with(new TransactionPartition(topic, state.id()), PATIENCE_MS);
+        List<QueueExplanation> shared = queues.of(state.id(), PATIENCE_MS);
         String role = standing == null ? "none" : standing.role();
         if (json) {
             Map<String, Object> facts = facts(topic, state, standing, departures.in(cluster));
@@ -85,6 +89,7 @@ public final class WhyPage implements Page {
                     "coordinates",
                     coordinated.stream().map(CoordinatedTransaction::json).toList());
             facts.put("setAside", setAside.json(new LogName(topic, partition)));
+            facts.put("shareGroups", shared.stream().map(QueueExplanation::json).toList());
             return Answer.json(200, facts).with(ROLE, role);
         }
         StringBuilder text = new StringBuilder(words(name, state, standing, departures.in(cluster)));
@@ -92,6 +97,8 @@ public final class WhyPage implements Page {
                 .forEach(line -> text.append("  ").append(line).append('\n'));
         coordinated.forEach(
                 one -> text.append("  as coordinator: ").append(one.words()).append('\n'));
+        shared.forEach(group ->
+                group.words().forEach(line -> text.append("  ").append(line).append('\n')));
         return Answer.text(200, text.toString()).with(ROLE, role);
     }
 

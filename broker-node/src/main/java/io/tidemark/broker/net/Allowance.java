@@ -14,6 +14,9 @@ public interface Allowance {
         return true;
     }
 
+    /** Charges records that are sent in any case: to withhold acquired records would cost them a delivery (Q5.11). */
+    default void chargeAcquired(int bytes) {}
+
     /**
      * Charges partitions that the request creates or deletes. Returns false, and charges nothing, if the change must
      * not be made (U5.7).

@@ -3,7 +3,9 @@ package io.tidemark.broker.net;
 import io.tidemark.broker.security.access.Decisions;
 import io.tidemark.broker.security.access.Rights;
 import java.net.InetAddress;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -28,6 +30,17 @@ public interface Call extends Frame {
     String listenerName();
 
     InetAddress clientAddress();
+
+    default Optional<Integer> clientPort() {
+        return Optional.empty();
+    }
+
+    /** The name and version of the client's library, if an earlier call of the connection has noted them. */
+    default ClientInformation software() {
+        return ClientInformation.EMPTY;
+    }
+
+    default void noteSoftware(ClientInformation software) {}
 
     /** Returns the authenticated client; ANONYMOUS on a listener that does not authenticate. */
     default KafkaPrincipal principal() {
@@ -93,6 +106,9 @@ public interface Call extends Frame {
      * an earlier call of the connection. Called on the event loop only.
      */
     void whenDisconnected(Runnable action);
+
+    /** Sets the one watcher of the connection, which must be open. Called on the event loop only. */
+    default void watchConnection(ConnectionWatcher watcher) {}
 
     /**
      * Sends the response and takes over its file regions. Returns false, and drops the response, if the call has been

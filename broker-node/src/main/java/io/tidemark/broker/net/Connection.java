@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.network.ClientInformation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
  */
 final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+    /** Used by the handlers of this connection, which run one after the other. */
+    ClientInformation software = ClientInformation.EMPTY;
 
     private final LoopHost host;
     private final NetSettings settings;

@@ -5,11 +5,14 @@ import io.netty.util.IllegalReferenceCountException;
 import io.tidemark.broker.security.access.Decisions;
 import io.tidemark.broker.security.access.Rights;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -349,6 +352,23 @@ final class ConnectionCall implements Call {
     }
 
     @Override
+    public Optional<Integer> clientPort() {
+        return connection.channel().remoteAddress() instanceof InetSocketAddress address
+                ? Optional.of(address.getPort())
+                : Optional.empty();
+    }
+
+    @Override
+    public ClientInformation software() {
+        return connection.software;
+    }
+
+    @Override
+    public void noteSoftware(ClientInformation software) {
+        connection.software = software;
+    }
+
+    @Override
     public Rights rights() {
         return rights;
     }
@@ -396,6 +416,11 @@ final class ConnectionCall implements Call {
     @Override
     public void whenDisconnected(Runnable action) {
         connection.whenDisconnected(action);
+    }
+
+    @Override
+    public void watchConnection(ConnectionWatcher watcher) {
+        connection.handover().watch(watcher);
     }
 
     @Override

@@ -33,10 +33,17 @@ final class Handover {
     /** True while the newest request is handled in slices. */
     private boolean sliced;
 
+    /** Null unless the connection has had a share session. */
+    private ConnectionWatcher watcher;
+
     Handover(Connection connection, CallHandler handler, RequestWorkers workers) {
         this.connection = connection;
         this.handler = handler;
         this.workers = workers;
+    }
+
+    void watch(ConnectionWatcher only) {
+        watcher = only;
     }
 
     /** True if later requests must stay behind the newest one. */
@@ -55,6 +62,9 @@ final class Handover {
      * @param parsed null if the request is too large to be parsed on the event loop
      */
     void accept(ByteBuf frame, RequestParser.Parsed parsed) {
+        if (watcher != null) {
+            watcher.requestArrived();
+        }
         if (parsed == null) {
             // A parsed request may take much heap, so it must not have to wait for its turn afterwards.
             unparsed.set(frame);
@@ -140,6 +150,9 @@ final class Handover {
 
     /** Drops the requests that a connection has not handed over when it ends. */
     void close() {
+        if (watcher != null) {
+            watcher.disconnected();
+        }
         if (postponed != null) {
             postponed.handled();
             postponed = null;

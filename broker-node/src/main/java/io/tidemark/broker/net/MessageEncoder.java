@@ -6,7 +6,6 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
@@ -15,6 +14,7 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ShareFetchResponse;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
@@ -49,13 +49,15 @@ public final class MessageEncoder {
     /** Releases the file regions of a response that will not be sent. */
     static void releaseRegions(AbstractResponse response) {
         if (response instanceof FetchResponse fetch) {
-            for (FetchResponseData.FetchableTopicResponse topic : fetch.data().responses()) {
-                for (FetchResponseData.PartitionData partition : topic.partitions()) {
-                    if (partition.records() instanceof RegionRecords records) {
-                        records.release();
-                    }
-                }
-            }
+            fetch.data().responses().forEach(topic -> topic.partitions().forEach(row -> release(row.records())));
+        } else if (response instanceof ShareFetchResponse fetch) {
+            fetch.data().responses().forEach(topic -> topic.partitions().forEach(row -> release(row.records())));
+        }
+    }
+
+    private static void release(BaseRecords records) {
+        if (records instanceof RegionRecords regions) {
+            regions.release();
         }
     }
 

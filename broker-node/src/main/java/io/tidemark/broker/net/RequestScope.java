@@ -7,6 +7,7 @@ import static io.tidemark.broker.net.RequestScope.Subject.MEMBERS;
 import static io.tidemark.broker.net.RequestScope.Subject.OFFSETS;
 import static io.tidemark.broker.net.RequestScope.Subject.PENDING_OFFSETS;
 import static io.tidemark.broker.net.RequestScope.Subject.RECORDS;
+import static io.tidemark.broker.net.RequestScope.Subject.SHOWN_ENDS;
 import static io.tidemark.broker.net.RequestScope.Subject.TOPICS;
 import static io.tidemark.broker.net.RequestScope.Subject.TRANSACTIONAL_WRITES;
 import static io.tidemark.broker.net.RequestScope.Subject.TRANSACTIONS;
@@ -39,6 +40,8 @@ record RequestScope(List<Subject> changes, Set<Subject> needs) {
         /** Topics with their partitions and leaders, and all configurations. */
         TOPICS(RequestNames.Kind.TOPIC),
         RECORDS(RequestNames.Kind.TOPIC),
+        /** The high watermark in a waiting fetch. A later answer with a lower one makes the consumer's lag negative. */
+        SHOWN_ENDS(RequestNames.Kind.TOPIC),
         MEMBERS(RequestNames.Kind.GROUP),
         /** A group accepts commits only when its assignment is stored. */
         ASSIGNMENTS(RequestNames.Kind.GROUP),
@@ -84,7 +87,9 @@ record RequestScope(List<Subject> changes, Set<Subject> needs) {
     private static RequestScope of(ApiKeys api) {
         return switch (api) {
             case PRODUCE -> changing(RECORDS).needing(TOPICS);
-            case FETCH, LIST_OFFSETS, OFFSET_FOR_LEADER_EPOCH, DESCRIBE_PRODUCERS, DESCRIBE_LOG_DIRS ->
+            case FETCH -> changing(SHOWN_ENDS).needing(TOPICS, RECORDS);
+            case LIST_OFFSETS -> changing().needing(TOPICS, RECORDS, SHOWN_ENDS);
+            case SHARE_FETCH, OFFSET_FOR_LEADER_EPOCH, DESCRIBE_PRODUCERS, DESCRIBE_LOG_DIRS ->
                 changing().needing(TOPICS, RECORDS);
             case DELETE_RECORDS -> changing(RECORDS).needing(TOPICS, RECORDS);
 
@@ -92,12 +97,15 @@ record RequestScope(List<Subject> changes, Set<Subject> needs) {
             case SYNC_GROUP -> changing(MEMBERS, ASSIGNMENTS).needing(DELETED_GROUPS);
             case HEARTBEAT -> changing().needing(DELETED_GROUPS);
             // OffsetFetch checks the member epoch that this heartbeat may raise.
-            case CONSUMER_GROUP_HEARTBEAT, STREAMS_GROUP_HEARTBEAT ->
+            case CONSUMER_GROUP_HEARTBEAT, STREAMS_GROUP_HEARTBEAT, SHARE_GROUP_HEARTBEAT ->
                 changing(MEMBERS, OFFSETS).needing(TOPICS, DELETED_GROUPS);
             case OFFSET_COMMIT, OFFSET_DELETE ->
                 changing(OFFSETS).needing(TOPICS, ASSIGNMENTS, DELETED_GROUPS, PENDING_OFFSETS);
-            case OFFSET_FETCH -> changing().needing(TOPICS, OFFSETS, DELETED_GROUPS);
-            case DESCRIBE_GROUPS, CONSUMER_GROUP_DESCRIBE, STREAMS_GROUP_DESCRIBE, LIST_GROUPS ->
+            case ALTER_SHARE_GROUP_OFFSETS, DELETE_SHARE_GROUP_OFFSETS ->
+                changing(OFFSETS).needing(TOPICS, MEMBERS, OFFSETS, DELETED_GROUPS);
+            case SHARE_ACKNOWLEDGE -> changing(OFFSETS).needing(TOPICS);
+            case OFFSET_FETCH, DESCRIBE_SHARE_GROUP_OFFSETS -> changing().needing(TOPICS, OFFSETS, DELETED_GROUPS);
+            case DESCRIBE_GROUPS, CONSUMER_GROUP_DESCRIBE, STREAMS_GROUP_DESCRIBE, SHARE_GROUP_DESCRIBE, LIST_GROUPS ->
                 changing().needing(MEMBERS, OFFSETS, DELETED_GROUPS);
             case DELETE_GROUPS -> changing(DELETED_GROUPS).needing(MEMBERS, OFFSETS, DELETED_GROUPS);
 

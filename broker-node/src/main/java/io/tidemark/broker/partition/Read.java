@@ -153,7 +153,7 @@ final class Read extends Work {
     }
 
     private void give(ReadResult.Slice read, ReadVerdict.Allowed allowed, List<AbortedTransaction> aborted) {
-        if (fetch instanceof Fetch.OfConsumer) {
+        if (fetch instanceof Fetch.OfConsumer && sink.sendsAll()) {
             partition.countForTopic(Counted.BYTES_OUT, read.slice().length());
         }
         boolean more = read.nextOffset() < allowed.limit();

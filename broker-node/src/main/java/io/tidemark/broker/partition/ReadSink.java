@@ -11,6 +11,11 @@ public interface ReadSink {
     /** Called before the records are passed if waiting for later appends would add nothing to them. */
     default void settled() {}
 
+    /** False if the receiver sends only some of the batches to a client, and counts their bytes itself. */
+    default boolean sendsAll() {
+        return true;
+    }
+
     /** Called before {@link #read} if another replica reads a compacted log. */
     default void compacted(CompactedTo told) {}
 

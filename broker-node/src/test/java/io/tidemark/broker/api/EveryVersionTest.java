@@ -719,7 +719,7 @@ class EveryVersionTest {
         IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
         request.resources().add(edit((byte) 32, "good", "consumer.session.timeout.ms", (byte) 0, "50000"));
         request.resources().add(edit((byte) 32, "low", "consumer.session.timeout.ms", (byte) 0, "1"));
-        request.resources().add(edit((byte) 32, "other", "share.session.timeout.ms", (byte) 0, "50000"));
+        request.resources().add(edit((byte) 32, "other", "other.session.timeout.ms", (byte) 0, "50000"));
         IncrementalAlterConfigsResponse response =
                 (IncrementalAlterConfigsResponse) answer(ApiKeys.INCREMENTAL_ALTER_CONFIGS, (short) 1, request);
         assertThat(response.data().responses().stream().map(row -> Errors.forCode(row.errorCode())))

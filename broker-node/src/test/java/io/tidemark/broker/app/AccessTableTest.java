@@ -53,6 +53,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.resource.Resource;
@@ -112,6 +113,13 @@ class AccessTableTest {
         }
     }
 
+    private static final List<ApiKeys> BETWEEN_BROKERS = List.of(
+            ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
+            ApiKeys.READ_SHARE_GROUP_STATE,
+            ApiKeys.WRITE_SHARE_GROUP_STATE,
+            ApiKeys.DELETE_SHARE_GROUP_STATE,
+            ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY);
+
     private static final List<Row> TABLE = table();
 
     @TempDir
@@ -123,7 +131,7 @@ class AccessTableTest {
 
     private static List<Row> table() {
         List<Row> rows = new ArrayList<>();
-        Stream.of(records(), groups(), transactions(), configs(), ofCluster(), topics())
+        Stream.of(records(), shareGroups(), groups(), transactions(), configs(), ofCluster(), topics())
                 .forEach(rows::addAll);
         return rows;
     }
@@ -174,6 +182,18 @@ class AccessTableTest {
                 row(ApiKeys.CONSUMER_GROUP_DESCRIBE, group(DESCRIBE)),
                 row(ApiKeys.LIST_GROUPS),
                 row(ApiKeys.DELETE_GROUPS, group(DELETE)));
+    }
+
+    /** The rights on topics need a share group or a session: ShareRequestsTest has them. */
+    private static List<Row> shareGroups() {
+        return List.of(
+                row(ApiKeys.SHARE_GROUP_HEARTBEAT, group(READ), topic(DESCRIBE)),
+                row(ApiKeys.SHARE_GROUP_DESCRIBE, group(DESCRIBE)),
+                row(ApiKeys.SHARE_FETCH, group(READ)),
+                row(ApiKeys.SHARE_ACKNOWLEDGE, group(READ)),
+                row(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, group(DESCRIBE), topic(DESCRIBE)),
+                row(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, group(READ)),
+                row(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, group(DELETE)));
     }
 
     private static List<Row> transactions() {
@@ -330,9 +350,18 @@ class AccessTableTest {
 
     @Test
     void everyOfferedApiHasARow() {
-        assertThat(TABLE.stream().map(Row::api))
+        assertThat(Stream.concat(TABLE.stream().map(Row::api), BETWEEN_BROKERS.stream()))
                 .containsAll(
                         offered.stream().map(api -> ApiKeys.forId(api.apiKey())).toList());
+    }
+
+    @Test
+    @Order(1)
+    void q2_1_statesOfSharePartitionsAreRefusedOnAListenerForClients() {
+        for (ApiKeys api : BETWEEN_BROKERS) {
+            assertThat(refusals(send(List.of(cluster(CLUSTER_ACTION)), row(api), api.latestVersion(), EXISTS, topicId)))
+                    .containsOnly(Errors.CLUSTER_AUTHORIZATION_FAILED);
+        }
     }
 
     /** U3.4, X12. Only a topic id, which nobody can guess, is known to be unknown. */
@@ -438,9 +467,16 @@ class AccessTableTest {
     }
 
     private static Set<Errors> refusals(AbstractResponse response) {
-        return response.errorCounts().keySet().stream()
+        return Stream.concat(response.errorCounts().keySet().stream(), Stream.of(uncounted(response)))
                 .filter(REFUSALS::contains)
                 .collect(Collectors.toSet());
+    }
+
+    /** Kafka's class leaves this error out of its counts. */
+    private static Errors uncounted(AbstractResponse response) {
+        return response instanceof AlterShareGroupOffsetsResponse altered
+                ? Errors.forCode(altered.data().errorCode())
+                : Errors.NONE;
     }
 
     private static Set<Errors> expected(Need lacking) {

@@ -299,6 +299,11 @@ final class AuthorizedCluster implements AutoCloseable {
         }
     }
 
+    /** Closes the connection that {@link #send} uses for the user. */
+    void disconnect(String user) throws IOException {
+        connections.remove(user).close();
+    }
+
     @Override
     public void close() throws IOException {
         List<String> failures = List.copyOf(fatal);

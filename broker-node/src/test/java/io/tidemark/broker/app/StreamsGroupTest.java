@@ -17,6 +17,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
@@ -86,6 +88,22 @@ class StreamsGroupTest {
         AbstractResponse hidden = cluster.call("ann", describe);
         assertThat(hidden.errorCounts()).containsOnlyKeys(Errors.TOPIC_AUTHORIZATION_FAILED);
         assertThat(hidden.toString()).doesNotContain(changelog);
+    }
+
+    /** Q1.3. The first topic overdraws the quota, as on Kafka. */
+    @Test
+    void internalTopicsCountAgainstTheQuotaOfTheirMember() throws Exception {
+        cluster.add(
+                allow("eve", AclOperation.READ, ResourceType.GROUP, "*"),
+                allow("eve", AclOperation.ALL, ResourceType.TOPIC, "*"));
+        cluster.admin()
+                .alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "eve")),
+                        List.of(new ClientQuotaAlteration.Op("controller_mutation_rate", 0.001)))))
+                .all()
+                .get();
+        assertThat(awaitFailure(member("eve", "metered", StreamsMember.topology(INPUT, "metered-1", "metered-2"))))
+                .containsIgnoringCase("quota");
     }
 
     /** Q1.4 */

@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.released.Release;
 import java.io.IOException;
@@ -10,6 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +69,7 @@ class UpgradeTest {
                 load.awaitCompaction();
                 changeAndCheck(users, load);
                 upgrade.awaitLevel(LEVEL_OF_THE_RELEASE);
+                refusesWhatNeedsTheLevel(upgrade.admin);
 
                 // An older active controller, with newer followers and brokers.
                 upgrade.goBack(3, release);
@@ -85,11 +92,30 @@ class UpgradeTest {
                 upgrade.raise();
                 commit.call();
                 changeAndCheck(users, load);
+                QueueClients queues = new QueueClients(upgrade.admin, loginOf("admin", cluster));
+                queues.seek(UpgradeLoad.PLAIN, 0);
+                assertThat(queues.workOff(UpgradeLoad.PLAIN, 1).get(0).offset()).isZero();
                 erasure.awaitRemoval();
                 load.whilePaused(upgrade::checkReplicas);
                 assertThat(load.acked(UpgradeLoad.PLAIN)).hasSizeGreaterThan(1000);
             }
         }
+    }
+
+    /** Q1.5, Q2.8: all nodes are new, and may still go back. */
+    private static void refusesWhatNeedsTheLevel(Admin admin) throws Exception {
+        assertThatThrownBy(admin.describeStreamsGroups(List.of("early")).all()::get)
+                .hasCauseInstanceOf(UnsupportedVersionException.class);
+        assertThatThrownBy(admin.alterShareGroupOffsets("early", Map.of(new TopicPartition(UpgradeLoad.PLAIN, 0), 0L))
+                        .all()::get)
+                .hasCauseInstanceOf(UnsupportedVersionException.class);
+        assertThatThrownBy(() -> new QueueClients(admin, Map.of())
+                        .set(ConfigResource.Type.CLIENT_METRICS, "early", "metrics", "*"))
+                .hasMessageContaining("tidemark.metadata.level=4");
+        assertThat(admin.listTopics(new ListTopicsOptions().listInternal(true))
+                        .names()
+                        .get())
+                .doesNotContain("__share_group_state");
     }
 
     private static void changeAndCheck(UpgradeUsers users, UpgradeLoad load) throws Exception {

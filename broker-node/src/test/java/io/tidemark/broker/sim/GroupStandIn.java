@@ -42,7 +42,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Stands in for Kafka's group coordinator, which has threads of its own. It uses the one partition of
- * {@code __consumer_offsets} as {@code OffsetsWriter} and {@code OffsetsLoader} do: it serves once its log is
+ * {@code __consumer_offsets} as {@code StateWriter} and {@code PlaybackLoader} do: it serves once its log is
  * replicated, appends one batch at a time in the order of arrival, and answers at the high watermark.
  *
  * <p>Each application has a group of its own name. Its "offset" is the number of the transaction that commits it.

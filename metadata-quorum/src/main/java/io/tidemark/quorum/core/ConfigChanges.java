@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.QuorumCommand.AlterConfigs;
@@ -39,6 +40,10 @@ import java.util.TreeSet;
 final class ConfigChanges {
     /** Keys whose value is a list, each with the list that an unset key starts from. */
     private static final Map<String, String> LIST_KEYS = Map.of(
+            "match",
+            "",
+            "metrics",
+            "",
             "cleanup.policy",
             BrokerDefaults.standard("cleanup.policy"),
             "log.cleanup.policy",
@@ -126,6 +131,10 @@ final class ConfigChanges {
     }
 
     private Problem unknown(ConfigResource resource) {
+        if (resource.type() == ConfigResource.Type.CLIENT_METRICS) {
+            String tooOld = MetadataLevel.subscriptionProblem(image.level());
+            return tooOld == null ? null : new Problem(ErrorCode.INVALID_REQUEST, tooOld);
+        }
         if (resource.type() == ConfigResource.Type.GROUP) {
             return resource.name().isEmpty()
                     ? new Problem(ErrorCode.INVALID_REQUEST, "Default group resources are not allowed.")
@@ -199,9 +208,12 @@ final class ConfigChanges {
         }
         Map<String, String> given = new TreeMap<>(after);
         given.keySet().retainAll(keys);
-        String wrong = resource.type() == ConfigResource.Type.GROUP
-                ? GroupConfigRules.problem(given, image.level())
-                : TopicConfigRules.problem(given);
+        String wrong = switch (resource.type()) {
+            case GROUP -> GroupConfigRules.problem(given, image.level());
+            // Brokers check subscriptions with Kafka's classes, and skip one that they cannot use.
+            case CLIENT_METRICS -> null;
+            default -> TopicConfigRules.problem(given);
+        };
         if (wrong == null && resource.type() == ConfigResource.Type.TOPIC) {
             wrong = TopicConfigRules.conflict(after);
         }

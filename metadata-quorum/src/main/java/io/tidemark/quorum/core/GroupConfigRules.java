@@ -23,6 +23,18 @@ final class GroupConfigRules {
             Map.entry("consumer.assignor.offload.enable", BOOLEAN),
             Map.entry("consumer.heartbeat.interval.ms", POSITIVE_INT),
             Map.entry("consumer.session.timeout.ms", POSITIVE_INT),
+            Map.entry("errors.deadletterqueue.copy.record.enable", BOOLEAN),
+            Map.entry("errors.deadletterqueue.topic.name", TEXT),
+            Map.entry("share.assignment.interval.ms", NOT_NEGATIVE_INT),
+            Map.entry("share.assignor.offload.enable", BOOLEAN),
+            Map.entry("share.auto.offset.reset", TEXT),
+            Map.entry("share.delivery.count.limit", POSITIVE_INT),
+            Map.entry("share.heartbeat.interval.ms", POSITIVE_INT),
+            Map.entry("share.isolation.level", TEXT),
+            Map.entry("share.partition.max.record.locks", POSITIVE_INT),
+            Map.entry("share.record.lock.duration.ms", POSITIVE_INT),
+            Map.entry("share.renew.acknowledge.enable", BOOLEAN),
+            Map.entry("share.session.timeout.ms", POSITIVE_INT),
             Map.entry("streams.acceptable.recovery.lag", WholeNumbers.between(0, Long.MAX_VALUE)),
             Map.entry("streams.assignment.interval.ms", NOT_NEGATIVE_INT),
             Map.entry("streams.assignor.name", TEXT),
@@ -44,14 +56,22 @@ final class GroupConfigRules {
             if (legal == null) {
                 return "unknown group config name: " + config.getKey();
             }
-            if (config.getKey().startsWith("streams.") && level < MetadataLevel.STREAMS_GROUPS) {
-                return MetadataLevel.streamsProblem(level);
+            String tooOld = levelProblem(config.getKey(), level);
+            if (tooOld != null) {
+                return tooOld;
             }
             if (!legal.test(config.getValue())) {
                 return "invalid value " + config.getValue() + " for configuration " + config.getKey();
             }
         }
         return null;
+    }
+
+    private static String levelProblem(String key, int level) {
+        if (key.startsWith("consumer.")) {
+            return null;
+        }
+        return key.startsWith("streams.") ? MetadataLevel.streamsProblem(level) : MetadataLevel.shareProblem(level);
     }
 
     /** Returns -1 if the value is not a number. */

@@ -332,6 +332,15 @@ class ConfigChangesTest {
     }
 
     @Test
+    void keysOfShareGroupsWaitForTheirLevel() {
+        for (String key : List.of("share.delivery.count.limit", "errors.deadletterqueue.topic.name")) {
+            assertThat(GroupConfigRules.problem(Map.of(key, "3"), 3))
+                    .contains("share groups need tidemark.metadata.level=4");
+            assertThat(GroupConfigRules.problem(Map.of(key, "3"), 4)).isNull();
+        }
+    }
+
+    @Test
     void groupsCanBeConfiguredBeforeTheyExist() {
         ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "g");
         assertThat(alter(change(group, set("consumer.session.timeout.ms", "50000"))))

@@ -75,7 +75,7 @@ public final class BrokerKeys {
             return WholeNumbers.between(GroupKeys.LEAST.get(key), Integer.MAX_VALUE)
                     .test(value);
         } else if (GroupKeys.DYNAMIC.contains(key)) {
-            return value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false");
+            return !key.endsWith(".enable") || value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false");
         }
         Key.Range range = OWN.get(key).range();
         return range == null

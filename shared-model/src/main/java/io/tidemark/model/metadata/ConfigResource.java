@@ -10,7 +10,9 @@ public record ConfigResource(Type type, String name) {
         TOPIC,
         BROKER,
         /** A consumer group, whether it exists or not. */
-        GROUP
+        GROUP,
+        /** A subscription to the metrics of clients. */
+        CLIENT_METRICS
     }
 
     public static final ConfigResource CLUSTER_DEFAULT = new ConfigResource(Type.BROKER, "");

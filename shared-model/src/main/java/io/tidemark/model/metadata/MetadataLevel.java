@@ -19,7 +19,8 @@ import java.util.TreeMap;
  *         hand-overs of slow leaders; merges of compacted segments
  * 3       ACLs, SCRAM credentials and client quotas; transactions
  * 4       the comparison of logs after the loss of a whole ISR; settled offsets, and compacted logs without
- *         tombstones, markers and transactional flags; the health ports of brokers; streams groups
+ *         tombstones, markers and transactional flags; the health ports of brokers; streams groups;
+ *         share groups; subscriptions to clients' metrics
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -74,13 +75,33 @@ public final class MetadataLevel {
     /** Streams groups and their configuration: an older broker could not serve one as its coordinator (Q1.5). */
     public static final int STREAMS_GROUPS = 4;
 
+    /** Share groups and their configuration: an older broker serves neither their records nor their state (Q2.8). */
+    public static final int SHARE_GROUPS = 4;
+
+    /** Configurations of the type {@link ConfigResource.Type#CLIENT_METRICS}. */
+    public static final int CLIENT_METRICS = 4;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level has no streams groups; null if it has. */
     public static String streamsProblem(int level) {
-        return level >= STREAMS_GROUPS
+        return lacks("streams groups", STREAMS_GROUPS, level);
+    }
+
+    /** Explains why a cluster of that level has no share groups; null if it has. */
+    public static String shareProblem(int level) {
+        return lacks("share groups", SHARE_GROUPS, level);
+    }
+
+    /** Explains why a cluster of that level has no subscriptions to clients' metrics; null if it has. */
+    public static String subscriptionProblem(int level) {
+        return lacks("subscriptions to clients' metrics", CLIENT_METRICS, level);
+    }
+
+    private static String lacks(String things, int needed, int level) {
+        return level >= needed
                 ? null
-                : "streams groups need " + FEATURE + "=" + STREAMS_GROUPS + ", and the cluster has " + level
+                : things + " need " + FEATURE + "=" + needed + ", and the cluster has " + level
                         + ": upgrade all nodes, then raise the level";
     }
 

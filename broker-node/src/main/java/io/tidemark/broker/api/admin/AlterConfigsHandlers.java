@@ -36,7 +36,7 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 
 /**
  * Handles IncrementalAlterConfigs, and the older AlterConfigs, which replaces all keys of a resource. Any broker
- * accepts changes of topics, groups, brokers and the cluster-wide default, and those of its own loggers.
+ * accepts changes of topics, groups, subscriptions, brokers and the cluster-wide default, and those of its own loggers.
  */
 final class AlterConfigsHandlers {
     /** Neither request contains a timeout. */
@@ -174,13 +174,9 @@ final class AlterConfigsHandlers {
                 submit(change, wish, topic);
             }
         } else if (Type.forId(wish.type()) == Type.GROUP) {
-            ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, wish.name());
-            Optional<String> problem = groups.problem(whole(wish, image.get().configs(group)));
-            if (problem.isPresent()) {
-                refuse(change, wish, Errors.INVALID_CONFIG, problem.get());
-            } else {
-                submit(change, wish, group);
-            }
+            askForGroup(change, wish);
+        } else if (Type.forId(wish.type()) == Type.CLIENT_METRICS) {
+            askForSubscription(change, wish);
         } else if (Type.forId(wish.type()) == Type.BROKER_LOGGER && !wish.replace()) {
             ApiError outcome = wish.name().equals(Integer.toString(brokerId))
                     ? LoggerChange.apply(wish.edits(), validateOnly)
@@ -202,6 +198,24 @@ final class AlterConfigsHandlers {
                     wish,
                     Errors.INVALID_REQUEST,
                     "resources of this type have no configuration that can be changed");
+        }
+    }
+
+    private void askForGroup(TopicChange<ConfigChange> change, Wish wish) {
+        ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, wish.name());
+        groups.problem(whole(wish, image.get().configs(group)))
+                .ifPresentOrElse(
+                        problem -> refuse(change, wish, Errors.INVALID_CONFIG, problem),
+                        () -> submit(change, wish, group));
+    }
+
+    private void askForSubscription(TopicChange<ConfigChange> change, Wish wish) {
+        ApiError refusal =
+                Subscriptions.refusal(wish.name(), wish.edits(), image.get().level());
+        if (refusal.isFailure()) {
+            refuse(change, wish, refusal.error(), refusal.message());
+        } else {
+            submit(change, wish, Subscriptions.resource(wish.name()));
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
+import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 
 /**
  * Handles DescribeConfigs: returns the effective values of topics and groups, and those of this broker or of the
@@ -83,6 +85,7 @@ final class DescribeConfigsHandler implements ApiHandler {
             case BROKER -> broker(resource, request, now);
             case BROKER_LOGGER -> loggers(resource);
             case GROUP -> group(resource, request, now);
+            case CLIENT_METRICS -> subscription(resource, request, now);
             default -> failed(Errors.INVALID_REQUEST, "resources of this type have no configuration");
         };
     }
@@ -141,6 +144,27 @@ final class DescribeConfigsHandler implements ApiHandler {
             }
         }
         return new DescribeConfigsResult().setConfigs(entries);
+    }
+
+    private static DescribeConfigsResult subscription(
+            DescribeConfigsResource resource, DescribeConfigsRequestData request, ClusterImage now) {
+        if (resource.resourceName().isEmpty()) {
+            return failed(Errors.INVALID_REQUEST, "a subscription needs a name");
+        }
+        Map<String, String> own = now.configs(Subscriptions.resource(resource.resourceName()));
+        DescribeConfigsResult result = new DescribeConfigsResult();
+        ClientMetricsConfigs.configDef().configKeys().forEach((name, key) -> {
+            TopicConfigs.Origin origin = own.containsKey(name)
+                    ? new TopicConfigs.Origin(name, own.get(name), ConfigSource.CLIENT_METRICS_CONFIG)
+                    : new TopicConfigs.Origin(
+                            name, ConfigDef.convertToString(key.defaultValue, key.type), ConfigSource.DEFAULT_CONFIG);
+            if (asked(resource, name)) {
+                result.configs()
+                        .add(entry(name, List.of(origin), ConfigType.valueOf(key.type.name()), false, request)
+                                .setDocumentation(request.includeDocumentation() ? key.documentation : null));
+            }
+        });
+        return result;
     }
 
     private DescribeConfigsResult broker(

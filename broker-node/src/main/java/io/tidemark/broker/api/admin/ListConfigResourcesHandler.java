@@ -18,8 +18,7 @@ import org.apache.kafka.common.requests.ListConfigResourcesResponse;
 
 /**
  * Handles ListConfigResources: lists the resources that can have a configuration, by type. Topics and brokers are
- * listed if they exist, groups if they are configured. Subscriptions to client metrics, the only type of version 0, are
- * not supported, so there are none.
+ * listed if they exist, groups and subscriptions to clients' metrics if they are configured.
  */
 final class ListConfigResourcesHandler implements ApiHandler {
     private final Supplier<ClusterImage> image;
@@ -62,6 +61,7 @@ final class ListConfigResourcesHandler implements ApiHandler {
                         .map(entry -> entry.getKey().name())
                         .sorted()
                         .toList();
+            case CLIENT_METRICS -> Subscriptions.in(now).keySet();
             default -> List.of();
         };
     }

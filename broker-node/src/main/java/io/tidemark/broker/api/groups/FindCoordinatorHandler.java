@@ -26,15 +26,18 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * Handles FindCoordinator. The coordinator of a group is the leader of the group's partition of
  * {@code __consumer_offsets}, and that of a transactional id the leader of its partition of {@code __transaction_state}.
- * Each topic is created at the first request that needs it. Share groups are not supported yet.
+ * That of a share partition leads a partition of {@code __share_group_state} (Q2.6). Each topic is created at the first
+ * request that needs it.
  */
 final class FindCoordinatorHandler implements ApiHandler {
     private static final short FIRST_WITH_MANY_KEYS = 4;
+    private static final short FIRST_WITH_SHARES = 6;
 
     private final Supplier<ClusterImage> image;
     private final int brokerId;
     private final Groups groups;
     private final Function<String, Optional<PartitionState>> transactions;
+    private final Function<String, Optional<PartitionState>> shares;
     private final TransactionLevel level;
 
     FindCoordinatorHandler(
@@ -42,7 +45,9 @@ final class FindCoordinatorHandler implements ApiHandler {
             int brokerId,
             Groups groups,
             Function<String, Optional<PartitionState>> transactions,
+            Function<String, Optional<PartitionState>> shares,
             TransactionLevel level) {
+        this.shares = shares;
         this.image = image;
         this.brokerId = brokerId;
         this.groups = groups;
@@ -65,7 +70,7 @@ final class FindCoordinatorHandler implements ApiHandler {
         ClusterView view = new ClusterView(image.get(), call.listenerName(), brokerId);
         FindCoordinatorResponseData response = new FindCoordinatorResponseData();
         if (call.body().version() < FIRST_WITH_MANY_KEYS) {
-            Coordinator found = find(request.keyType(), request.key(), view, call.rights(), tooOld);
+            Coordinator found = find(request.keyType(), request.key(), view, call, tooOld);
             response.setErrorCode(found.errorCode())
                     .setErrorMessage(found.errorMessage())
                     .setNodeId(found.nodeId())
@@ -73,15 +78,15 @@ final class FindCoordinatorHandler implements ApiHandler {
                     .setPort(found.port());
         } else {
             for (String key : request.coordinatorKeys()) {
-                response.coordinators().add(find(request.keyType(), key, view, call.rights(), tooOld));
+                response.coordinators().add(find(request.keyType(), key, view, call, tooOld));
             }
         }
         call.respond(new FindCoordinatorResponse(response));
     }
 
     private Coordinator find(
-            byte type, String key, ClusterView view, Rights rights, Optional<TransactionLevel.Refusal> tooOld) {
-        Errors refusal = refusal(type, key, rights);
+            byte type, String key, ClusterView view, Call call, Optional<TransactionLevel.Refusal> tooOld) {
+        Errors refusal = refusal(type, key, call.rights());
         if (refusal != Errors.NONE) {
             return none(key, refusal);
         }
@@ -89,11 +94,12 @@ final class FindCoordinatorHandler implements ApiHandler {
             return none(key, Errors.forCode(tooOld.get().error().clientCode()))
                     .setErrorMessage(tooOld.get().message());
         }
-        boolean ofGroup = type == CoordinatorType.GROUP.id();
-        if (!ofGroup && type != CoordinatorType.TRANSACTION.id()) {
+        Optional<PartitionState> partition;
+        try {
+            partition = partitionOf(type, key, call.body().version());
+        } catch (IllegalArgumentException e) {
             return none(key, Errors.INVALID_REQUEST);
         }
-        Optional<PartitionState> partition = ofGroup ? groups.partitionOf(key) : transactions.apply(key);
         int leader = partition.map(view::leader).orElse(ClusterView.NO_BROKER);
         if (leader == ClusterView.NO_BROKER) {
             return none(key, Errors.COORDINATOR_NOT_AVAILABLE);
@@ -106,6 +112,18 @@ final class FindCoordinatorHandler implements ApiHandler {
                 .setNodeId(leader)
                 .setHost(endpoint.host())
                 .setPort(endpoint.port());
+    }
+
+    /** Throws IllegalArgumentException for an unknown type or a malformed key. */
+    private Optional<PartitionState> partitionOf(byte type, String key, short version) {
+        if (type == CoordinatorType.GROUP.id()) {
+            return groups.partitionOf(key);
+        } else if (type == CoordinatorType.TRANSACTION.id()) {
+            return transactions.apply(key);
+        } else if (type == CoordinatorType.SHARE.id() && version >= FIRST_WITH_SHARES) {
+            return shares.apply(key);
+        }
+        throw new IllegalArgumentException("unknown type of key: " + type);
     }
 
     private static Errors refusal(byte type, String key, Rights rights) {

@@ -48,6 +48,7 @@ public final class GroupApis {
     /**
      * @param image returns the image that this broker has applied
      * @param transactions returns the partition whose leader coordinates a transactional id, once it exists
+     * @param shares the same for the key of a share partition
      */
     public static ApiDispatcher.Builder register(
             ApiDispatcher.Builder apis,
@@ -55,12 +56,13 @@ public final class GroupApis {
             int brokerId,
             Groups groups,
             Function<String, Optional<PartitionState>> transactions,
+            Function<String, Optional<PartitionState>> shares,
             TransactionLevel level) {
         GroupApis handlers = new GroupApis(groups);
         NamedGroups named = new NamedGroups(handlers.calls);
         return apis.register(
                         ApiKeys.FIND_COORDINATOR,
-                        new FindCoordinatorHandler(image, brokerId, groups, transactions, level))
+                        new FindCoordinatorHandler(image, brokerId, groups, transactions, shares, level))
                 .register(ApiKeys.JOIN_GROUP, handlers::join)
                 .register(ApiKeys.SYNC_GROUP, handlers::sync)
                 .register(ApiKeys.HEARTBEAT, handlers::heartbeat)

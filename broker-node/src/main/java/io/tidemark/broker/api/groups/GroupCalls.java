@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.groups;
 
+import com.google.common.base.Ascii;
 import io.tidemark.broker.api.CallContext;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.net.Call;
@@ -16,6 +17,8 @@ import org.slf4j.LoggerFactory;
 /** Passes requests to this broker's group coordinator, and turns its results or failures into responses. */
 final class GroupCalls {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCalls.class);
+
+    private static final int LONGEST_MESSAGE = 2_000;
 
     private final Groups groups;
 
@@ -58,6 +61,11 @@ final class GroupCalls {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** The coordinator's messages contain the group id, which alone may fill a string of the protocol. Passes null. */
+    static String shortened(String message) {
+        return message == null ? null : Ascii.truncate(message, LONGEST_MESSAGE, "...");
     }
 
     /** Returns the failure to report to the client. Logs a failure that has no error code of its own. */

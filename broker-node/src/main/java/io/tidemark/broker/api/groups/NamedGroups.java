@@ -32,6 +32,8 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * coordinator receives only the groups for which the client has the right (U3.5).
  */
 final class NamedGroups {
+    static final String HIDDEN = "the client needs DESCRIBE on all topics that the members of the group have";
+
     private final GroupCalls calls;
 
     NamedGroups(GroupCalls calls) {
@@ -48,6 +50,7 @@ final class NamedGroups {
                 DescribeGroupsResponse::groupError,
                 described -> {
                     for (DescribeGroupsResponseData.DescribedGroup group : described) {
+                        group.setErrorMessage(GroupCalls.shortened(group.errorMessage()));
                         if (request.data().includeAuthorizedOperations() && group.errorCode() == Errors.NONE.code()) {
                             group.setAuthorizedOperations(Permissions.onGroup(call.rights(), group.groupId()));
                         }
@@ -67,6 +70,7 @@ final class NamedGroups {
                 described -> {
                     described.replaceAll(group -> visible(group, call.rights()));
                     for (ConsumerGroupDescribeResponseData.DescribedGroup group : described) {
+                        group.setErrorMessage(GroupCalls.shortened(group.errorMessage()));
                         if (request.data().includeAuthorizedOperations() && group.errorCode() == Errors.NONE.code()) {
                             group.setAuthorizedOperations(Permissions.onGroup(call.rights(), group.groupId()));
                         }
@@ -89,7 +93,7 @@ final class NamedGroups {
         return visible
                 ? group
                 : consumerGroupError(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED)
-                        .setErrorMessage("the client needs DESCRIBE on all topics that the members of the group have");
+                        .setErrorMessage(HIDDEN);
     }
 
     private static ConsumerGroupDescribeResponseData.DescribedGroup consumerGroupError(String id, Errors error) {

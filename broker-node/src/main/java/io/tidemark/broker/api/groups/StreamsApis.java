@@ -134,7 +134,7 @@ public final class StreamsApis {
         }
         return withOperations && group.errorCode() == Errors.NONE.code()
                 ? group.setAuthorizedOperations(Permissions.onGroup(rights, group.groupId()))
-                : group;
+                : group.setErrorMessage(GroupCalls.shortened(group.errorMessage()));
     }
 
     private static DescribedGroup failed(String id, Errors error) {

@@ -3,6 +3,7 @@ package io.tidemark.broker.api.groups;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.coordinator.state.HostedCoordinator;
 import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.metadata.ClusterImage;
@@ -82,7 +83,7 @@ final class TxnOffsetCommitHandler implements ApiHandler {
     /** T5.6. The epoch of a new client names its transaction. */
     private boolean isLate(Call call, TxnOffsetCommitRequestData request) {
         Producer producer = new Producer(request.producerId(), request.producerEpoch());
-        return call.body().version() < Groups.NEW_CLIENT_VERSION
+        return call.body().version() < HostedCoordinator.NEW_CLIENT_VERSION
                 && groups.isLateOffsetCommit(request.groupId(), producer, call.connectionId());
     }
 

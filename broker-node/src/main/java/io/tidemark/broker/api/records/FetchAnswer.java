@@ -1,6 +1,7 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.api.SegmentRegion;
 import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.storage.log.FileSlice;
@@ -96,7 +97,7 @@ final class FetchAnswer {
     }
 
     void put(FetchSession.Partition partition, FetchResponseData.PartitionData row, FileSlice slice, boolean added) {
-        RegionRecords records = SegmentRegion.records(slice);
+        RegionRecords records = SegmentRegion.records(slice.split());
         firstWithRecords = bytes == 0 ? partition : firstWithRecords;
         bytes += records.sizeInBytes();
         rows.put(partition, row.setRecords(records));

@@ -2,6 +2,7 @@ package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.api.RowLimit;
 import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.core.replica.FetchSessions;
 import io.tidemark.broker.net.Call;
@@ -132,7 +133,7 @@ public final class FetchHandler implements ApiHandler {
         FetchSession session = resolved.session();
         if (resolved.outcome() == FetchSessions.Outcome.CONTINUED
                 && !follower
-                && LoopBoundHandler.tooMany(session.size(), current)) {
+                && RowLimit.tooMany(session.size(), current)) {
             // X21: every fetch looks again at the rows of its session that name nothing.
             own.sessions.close(session);
             close(own, session);

@@ -1,11 +1,11 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
+import io.tidemark.broker.api.RowLimit;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.TopicState;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -19,9 +19,6 @@ import org.apache.kafka.common.requests.ProduceRequest;
  * has parsed it returns to its loop, unless it names far more partitions than the cluster has (X22).
  */
 record LoopBoundHandler(Supplier<ClusterImage> image, Partitions partitions, ApiHandler handler) implements ApiHandler {
-    /** A client may still name partitions that were deleted, or already know some that this broker does not. */
-    private static final int SPARE_ROWS = 5_000;
-
     /** About a thousand partitions. */
     private static final int WIDE_FETCH_BYTES = 32 << 10;
 
@@ -33,7 +30,7 @@ record LoopBoundHandler(Supplier<ClusterImage> image, Partitions partitions, Api
             } else {
                 handler.handle(call);
             }
-        } else if (tooMany(rows(call.body()), image.get())) {
+        } else if (RowLimit.tooMany(rows(call.body()), image.get())) {
             refuse(call);
         } else {
             // The worker waits, because the frame and the order of requests last only until it returns.
@@ -63,17 +60,6 @@ record LoopBoundHandler(Supplier<ClusterImage> image, Partitions partitions, Api
                 whenHandled.run();
             }
         });
-    }
-
-    static boolean tooMany(long rows, ClusterImage cluster) {
-        long beyond = rows - SPARE_ROWS;
-        if (beyond <= 0) {
-            return false;
-        }
-        for (TopicState topic : cluster.topics().values()) {
-            beyond -= topic.partitions().size();
-        }
-        return beyond > 0;
     }
 
     /** The error makes clients refresh their metadata and retry. */

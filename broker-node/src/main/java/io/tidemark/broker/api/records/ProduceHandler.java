@@ -1,6 +1,7 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
+import io.tidemark.broker.coordinator.share.DeadLetters;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.TransactionalWrite;
@@ -107,7 +108,7 @@ public final class ProduceHandler implements ApiHandler {
                 topic = names.topic(asked.name(), asked.topicId());
                 topicRefusal = requestRefusal != Errors.NONE
                         ? requestRefusal
-                        : refusal(asked, topic, answer.call().rights(), answer.request());
+                        : refusal(asked, topic, answer.call(), answer.request());
                 topicRows = answer.topic(asked);
                 left = asked.partitionData().iterator();
             }
@@ -143,11 +144,12 @@ public final class ProduceHandler implements ApiHandler {
     }
 
     /** Returns the error for all partitions of one topic, or NONE. {@code topic} is null if it does not exist. */
-    private static Errors refusal(
-            ProduceRequestData.TopicProduceData asked, TopicState topic, Rights rights, ProduceRequest request) {
+    private Errors refusal(
+            ProduceRequestData.TopicProduceData asked, TopicState topic, Call call, ProduceRequest request) {
+        Rights rights = call.rights();
         Errors unknown = topic == null ? TopicLookup.unknown(asked.topicId()) : Errors.NONE;
         boolean allowed = topic != null
-                ? rights.mayWrite(topic)
+                ? isDeadLetter(call, topic) || rights.mayWrite(topic)
                 : unknown == Errors.UNKNOWN_TOPIC_ID
                         || rights.may(AclOperation.WRITE, ResourceType.TOPIC, asked.name());
         if (!allowed) {
@@ -158,6 +160,11 @@ public final class ProduceHandler implements ApiHandler {
         }
         // R5.25: only coordinators write to internal topics
         return topic != null && Topic.isInternal(topic.name()) ? Errors.INVALID_TOPIC_EXCEPTION : unknown;
+    }
+
+    /** Q6.6: a broker's certificate has no right on topics, except on those that take dead letters. */
+    private boolean isDeadLetter(Call call, TopicState topic) {
+        return call.peerBroker() >= 0 && DeadLetters.areTakenBy(topic.name(), image.get());
     }
 
     private void produce(

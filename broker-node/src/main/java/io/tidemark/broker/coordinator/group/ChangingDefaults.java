@@ -16,6 +16,7 @@ final class ChangingDefaults extends AbstractConfig {
     private static final String INTERVAL = "assignment.interval.ms";
 
     private volatile Map<String, Object> changed = Map.of();
+    private Object followed;
 
     ChangingDefaults(ConfigDef keys, Map<String, String> given) {
         super(keys, new HashMap<>(given), false);
@@ -27,10 +28,14 @@ final class ChangingDefaults extends AbstractConfig {
     }
 
     void follow(ClusterImage image, int brokerId) {
+        if (image.configs() == followed) {
+            return;
+        }
+        followed = image.configs();
         Map<String, Object> now = new HashMap<>();
         for (String key : GroupKeys.DYNAMIC) {
             String value = BrokerKeys.value(image, brokerId, key);
-            // Earlier versions store any text for the interval of streams groups.
+            // Earlier versions store any text for some of these keys.
             if (value != null && BrokerKeys.legal(key, value)) {
                 Object parsed = ConfigDef.parseType(key, value, typeOf(key));
                 now.put(key, key.endsWith(INTERVAL) ? withinLimits(key, (Integer) parsed) : parsed);

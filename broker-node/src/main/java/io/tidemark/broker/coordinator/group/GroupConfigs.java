@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.slf4j.Logger;
@@ -33,6 +34,10 @@ public final class GroupConfigs {
     public GroupConfigs(GroupSettings settings) {
         this.settings = settings;
         this.manager = settings.configManager();
+    }
+
+    GroupSettings settings() {
+        return settings;
     }
 
     GroupConfigManager manager() {
@@ -55,9 +60,9 @@ public final class GroupConfigs {
             String standard,
             String brokerKey) {}
 
-    /** Kafka has keys for share groups, too. */
-    private static boolean isOffered(String key) {
-        return key.startsWith("consumer.") || key.startsWith("streams.");
+    /** The values that a group has of its own. May be called on any thread. */
+    public Optional<GroupConfig> of(String group) {
+        return manager.groupConfig(group);
     }
 
     /** All keys, sorted by name. */
@@ -66,7 +71,7 @@ public final class GroupConfigs {
         new TreeMap<>(GroupConfig.CONFIG_DEF.configKeys()).forEach((name, definition) -> {
             String brokerKey = GroupConfig.brokerSynonym(name).orElse(name);
             // Kafka has internal keys for its own tests, and shows them only if they are set.
-            if (isOffered(name) && (!GroupConfig.isInternal(name) || settings.given(brokerKey) != null)) {
+            if (!GroupConfig.isInternal(name) || settings.given(brokerKey) != null) {
                 String standard = GroupSettings.defaultOf(brokerKey);
                 keys.add(new Key(
                         name,
@@ -88,12 +93,19 @@ public final class GroupConfigs {
      */
     public Optional<String> problem(Map<String, String> whole) {
         for (String key : whole.keySet()) {
-            if (!isOffered(key)) {
+            if (!GroupConfig.CONFIG_DEF.names().contains(key)) {
                 return Optional.of("Unknown group config name: " + key);
             }
         }
+        String letters = whole.getOrDefault(ShareSettings.LETTER_TOPIC, "").strip();
+        if (!letters.isEmpty() && !Topic.isValid(letters)) {
+            return Optional.of(ShareSettings.LETTER_TOPIC + " is not a legal name of a topic: " + letters);
+        }
         try {
-            GroupConfig.validate(new HashMap<>(whole), settings.coordinator(), settings.share());
+            GroupConfig.validate(
+                    new HashMap<>(whole),
+                    settings.coordinator(),
+                    settings.share().limits());
             return Optional.empty();
         } catch (ConfigException | InvalidConfigurationException e) {
             return Optional.of(e.getMessage());

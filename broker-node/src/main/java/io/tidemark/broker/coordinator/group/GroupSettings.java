@@ -13,7 +13,6 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 
 /** The settings for groups in the broker's properties, with Kafka's keys, defaults and limits. */
 public final class GroupSettings {
@@ -21,17 +20,12 @@ public final class GroupSettings {
     private static final ConfigDef KEYS = new ConfigDef(GroupCoordinatorConfig.CONFIG_DEF);
 
     static {
-        // The coordinator reads these keys, too, although share groups are not supported.
-        ShareGroupConfig.CONFIG_DEF.configKeys().values().forEach(key -> {
-            if (!KEYS.configKeys().containsKey(key.name)) {
-                KEYS.define(key);
-            }
-        });
+        ShareSettings.define(KEYS);
     }
 
     private final Map<String, String> given;
     private final GroupCoordinatorConfig coordinator;
-    private final ShareGroupConfig share;
+    private final ShareSettings share;
     private final ChangingDefaults parsed;
     private final boolean consumerProtocol;
     private final boolean streamsProtocol;
@@ -44,7 +38,7 @@ public final class GroupSettings {
         this.given = Map.copyOf(given);
         this.parsed = new ChangingDefaults(KEYS, given);
         this.coordinator = new GroupCoordinatorConfig(parsed);
-        this.share = new ShareGroupConfig(parsed);
+        this.share = new ShareSettings(parsed);
         List<String> protocols = parsed.getList(PROTOCOLS);
         if (!protocols.contains("classic")) {
             throw new IllegalArgumentException(PROTOCOLS + " must contain classic");
@@ -73,7 +67,7 @@ public final class GroupSettings {
     /** The topic {@code __consumer_offsets}, as it is created. */
     QuorumCommand.NewTopic offsetsTopic() {
         return new QuorumCommand.NewTopic(
-                OffsetsPartitions.TOPIC,
+                Groups.TOPIC,
                 coordinator.offsetsTopicPartitions(),
                 coordinator.offsetsTopicReplicationFactor(),
                 List.of(),
@@ -90,12 +84,12 @@ public final class GroupSettings {
         return coordinator;
     }
 
-    ShareGroupConfig share() {
+    public ShareSettings share() {
         return share;
     }
 
     GroupConfigManager configManager() {
-        return new GroupConfigManager(coordinator, share);
+        return new GroupConfigManager(coordinator, share.limits());
     }
 
     /** The value of a key in the broker's properties; null if it is not set. */

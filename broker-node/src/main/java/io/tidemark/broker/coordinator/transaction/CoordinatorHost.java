@@ -35,7 +35,7 @@ public final class CoordinatorHost implements MarkListener {
     private final PartitionHost partition;
     private final MarkerSender markers;
     private final int epoch;
-    private final StateLoader loader;
+    private final CoordinatorLoad loader;
     private final EarliestTimer timer;
     private final EarliestTimer levelTimer;
     private final EarliestTimer waitTimer;
@@ -61,7 +61,7 @@ public final class CoordinatorHost implements MarkListener {
         this.markers = markers;
         this.image = image;
         this.epoch = image.partition(partition.id()).leaderEpoch();
-        this.loader = new StateLoader(context, loop, partition, epoch, this::loaded);
+        this.loader = new CoordinatorLoad(context, loop, partition, epoch, this::loaded);
         this.timer = new EarliestTimer(loop, () -> tell(new CoordinatorEvent.Tick()));
         this.levelTimer = new EarliestTimer(loop, this::requireLevel);
         this.waitTimer = new EarliestTimer(loop, () -> metadata(this.image));
@@ -69,7 +69,7 @@ public final class CoordinatorHost implements MarkListener {
 
     void start() {
         partition.coordinator().addMarkListener(epoch, this);
-        loader.readNext();
+        loader.start();
     }
 
     private void loaded(Coordinator fromLog) {

@@ -2,11 +2,10 @@ package io.tidemark.broker.coordinator.transaction;
 
 import io.tidemark.broker.net.peer.PeerCallback;
 import io.tidemark.broker.net.peer.PeerLink;
+import io.tidemark.broker.net.peer.PeerLinks;
 import io.tidemark.broker.net.peer.PeerResponse;
 import io.tidemark.broker.partition.loop.PartitionLoop;
-import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,16 +29,14 @@ final class PeerLane<T> {
         void failed(T item);
     }
 
-    private record Peer(Endpoint endpoint, PeerLink link) {}
-
-    private final TransactionContext context;
     private final PartitionLoop loop;
     private final Protocol<T> protocol;
-    private final Map<Integer, Peer> peers = new TreeMap<>();
+    private final PeerLinks links;
     private Map<Integer, List<T>> gathered = new TreeMap<>();
 
     PeerLane(TransactionContext context, PartitionLoop loop, Protocol<T> protocol) {
-        this.context = context;
+        this.links = new PeerLinks(
+                context.image(), context.listener(), endpoint -> context.peers().apply(loop, endpoint));
         this.loop = loop;
         this.protocol = protocol;
     }
@@ -55,7 +52,7 @@ final class PeerLane<T> {
         Map<Integer, List<T>> due = gathered;
         gathered = new TreeMap<>();
         due.forEach((broker, items) -> {
-            PeerLink link = linkTo(broker);
+            PeerLink link = links.to(broker);
             if (link == null) {
                 items.forEach(protocol::failed);
             } else {
@@ -64,32 +61,9 @@ final class PeerLane<T> {
         });
     }
 
-    /** Returns null if the broker is fenced or has no address. */
-    private PeerLink linkTo(int broker) {
-        Peer peer = peers.get(broker);
-        if (peer == null || !peer.link().usable()) {
-            Endpoint endpoint = endpointOf(context.image().get(), broker);
-            if (endpoint == null) {
-                return null;
-            }
-            peer = new Peer(endpoint, context.peers().apply(loop, endpoint));
-            peers.put(broker, peer);
-        }
-        return peer.link();
-    }
-
-    private Endpoint endpointOf(ClusterImage image, int broker) {
-        BrokerState state = image.broker(broker);
-        return state == null || state.fenced() ? null : state.endpoint(context.listener());
-    }
-
-    /** Closes the connections to brokers that were fenced or have moved, so that their items do not wait in vain. */
+    /** See {@link PeerLinks#review}. */
     void review(ClusterImage image) {
-        for (int broker : List.copyOf(peers.keySet())) {
-            if (!peers.get(broker).endpoint().equals(endpointOf(image, broker))) {
-                peers.remove(broker).link().close();
-            }
-        }
+        links.review(image);
     }
 
     private final class Sent implements PeerCallback {

@@ -4,7 +4,6 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 
 /** Recognises the requests that brokers send to each other (U5.6). */
 final class BrokerRequests {
@@ -23,6 +22,14 @@ final class BrokerRequests {
         } else if (request instanceof AddPartitionsToTxnRequest) {
             return request.version() >= ADD_PARTITIONS_OF_BROKERS;
         }
-        return request instanceof WriteTxnMarkersRequest;
+        return switch (request.apiKey()) {
+            case WRITE_TXN_MARKERS,
+                    INITIALIZE_SHARE_GROUP_STATE,
+                    READ_SHARE_GROUP_STATE,
+                    WRITE_SHARE_GROUP_STATE,
+                    DELETE_SHARE_GROUP_STATE,
+                    READ_SHARE_GROUP_STATE_SUMMARY -> true;
+            default -> false;
+        };
     }
 }

@@ -8,6 +8,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.ShareFetchRequest;
 
 /**
  * Charges one request, and throttles its connection (U5.5). The mute begins as soon as a quota is exceeded and not
@@ -54,6 +55,9 @@ final class CallAllowance implements Allowance {
             // A larger response would be throttled every time.
             int most = (int) Math.min(fetch.maxBytes(), volume.limit().atOnce());
             fetch.data().setMaxBytes(most).setMinBytes(Math.min(fetch.minBytes(), Math.max(1, most)));
+        } else if (volume != null && call.body() instanceof ShareFetchRequest fetch) {
+            fetch.data()
+                    .setMaxBytes((int) Math.min(fetch.maxBytes(), volume.limit().atOnce()));
         }
         handling = Thread.currentThread();
         handlingSince = nanos.getAsLong();
@@ -88,6 +92,13 @@ final class CallAllowance implements Allowance {
             return true;
         }
         return !throttle(volume, volume.chargeIfAffordable(bytes, now));
+    }
+
+    @Override
+    public synchronized void chargeAcquired(int bytes) {
+        if (volume != null) {
+            throttle(volume, volume.charge(bytes, now()));
+        }
     }
 
     @Override

@@ -79,7 +79,7 @@ public final class ClientQuotas implements MetricSource {
     private static QuotaKind volumeOf(ApiKeys api) {
         return switch (api) {
             case PRODUCE -> QuotaKind.PRODUCE;
-            case FETCH -> QuotaKind.FETCH;
+            case FETCH, SHARE_FETCH -> QuotaKind.FETCH;
             case CREATE_TOPICS, DELETE_TOPICS, CREATE_PARTITIONS, METADATA, STREAMS_GROUP_HEARTBEAT ->
                 QuotaKind.MUTATION;
             default -> null;

@@ -23,7 +23,7 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
     private static final int VERIFIED_AT_ONCE = 64 << 10;
 
     /** Java would copy each byte a second time for a buffer on the heap. */
-    private static final ThreadLocal<ByteBuffer> BUFFER =
+    static final ThreadLocal<ByteBuffer> BUFFER =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(VERIFIED_AT_ONCE));
 
     /**

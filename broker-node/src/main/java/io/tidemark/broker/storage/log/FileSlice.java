@@ -64,9 +64,19 @@ public final class FileSlice {
         return parts;
     }
 
-    private FileSlice part(long from, int bytes) {
+    /** Returns a new slice of these bytes of the file, which must be whole batches of this one. */
+    FileSlice part(long from, int bytes) {
         Check.that(segment.retain(), "the segment of a slice is in use");
         return new FileSlice(segment, file, from, bytes, List.of());
+    }
+
+    /** Returns a scanner that verifies the batches of this slice, and those in its holes. */
+    BatchScanner scanner() {
+        long end = position + length;
+        for (Hole hole : holes) {
+            end += hole.end() - hole.start();
+        }
+        return new BatchScanner(file, position, end, BatchRegion.BUFFER.get(), 0, List.of());
     }
 
     /** The position of the first byte in the file. */

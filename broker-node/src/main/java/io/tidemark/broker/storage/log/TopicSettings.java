@@ -99,7 +99,10 @@ public record TopicSettings(
             TopicSettings defaults,
             BiConsumer<String, String> unreadable) {
         Reader reader = new Reader(image, topic, brokerId, unreadable);
-        String cleanup = reader.text("cleanup.policy", defaults.cleanupPolicy());
+        // Q3.2: only the share coordinator knows which of its records it still needs.
+        String cleanup = topic.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)
+                ? ""
+                : reader.text("cleanup.policy", defaults.cleanupPolicy());
         // Without delete, old records stay: all of them, or with compact the newest one of every key.
         boolean deletes = cleanup.contains("delete");
         long segmentBytes = reader.number(

@@ -31,6 +31,7 @@ class KeysOfKafkaTest {
             "log.scrub.interval.ms",
             "replica.slow.time.min.ms",
             "security.strict",
+            "share.version",
             "ssl.engine",
             "ssl.reload.interval.ms",
             "broker.warm.up.max.ms",
@@ -42,6 +43,10 @@ class KeysOfKafkaTest {
             "follower.replication.throttled.rate",
             "group.consumer.assignor.offload.enable",
             "group.consumer.regex.refresh.interval.ms",
+            "group.share.assignor.offload.enable",
+            "group.share.initialize.retry.interval.ms",
+            "share.coordinator.cold.partition.snapshot.interval.ms",
+            "share.coordinator.state.topic.prune.interval.ms",
             "group.streams.acceptable.recovery.lag",
             "group.streams.assignor.offload.enable",
             "group.streams.max.warmup.replicas",
@@ -53,20 +58,36 @@ class KeysOfKafkaTest {
 
     /** Keys that requests can change in Kafka but not here, with the reason. */
     private static final Map<String, String> FIXED_HERE = Map.of(
-            "listener.security.protocol.map", "listeners are opened when the broker starts",
-            "listeners", "listeners are opened when the broker starts",
-            "num.network.threads", "each loop owns its partitions from the start on",
-            "transaction.partition.verification.enable", "the verification cannot be turned off");
+            "listener.security.protocol.map",
+            "listeners are opened when the broker starts",
+            "listeners",
+            "listeners are opened when the broker starts",
+            "metric.reporters",
+            "no request chooses a class (U4.8)",
+            "num.network.threads",
+            "each loop owns its partitions from the start on",
+            "transaction.partition.verification.enable",
+            "the verification cannot be turned off");
 
     private static final Map<String, String> OTHER_DEFAULTS = Map.of(
-            "broker.heartbeat.interval.ms", "a failed broker is replaced sooner",
-            "broker.session.timeout.ms", "a failed broker is replaced sooner",
-            "broker.id", "another name of node.id, which is required",
-            "controller.quorum.bootstrap.servers", "none, and not an empty list",
-            "controller.quorum.voters", "required here",
-            "listener.security.protocol.map", "the same in another order",
-            "log.dir", "no data in a directory for temporary files",
-            "num.network.threads", "as many as the machine's cores allow");
+            "broker.heartbeat.interval.ms",
+            "a failed broker is replaced sooner",
+            "broker.session.timeout.ms",
+            "a failed broker is replaced sooner",
+            "broker.id",
+            "another name of node.id, which is required",
+            "controller.quorum.bootstrap.servers",
+            "none, and not an empty list",
+            "controller.quorum.voters",
+            "required here",
+            "listener.security.protocol.map",
+            "the same in another order",
+            "log.dir",
+            "no data in a directory for temporary files",
+            "metric.reporters",
+            "JMX needs no reporter",
+            "num.network.threads",
+            "as many as the machine's cores allow");
 
     private static Map<String, DescribedKey> tidemark;
     private static Map<String, DescribedKey> kafka;

@@ -30,6 +30,7 @@ class TopicKeysTest {
             Map.entry("compression.type", "StoredBatchTest#sizeLimitAppliesToTheStoredBatch"),
             Map.entry("compression.zstd.level", "StoredBatchTest#higherLevelStoresASmallerBatch"),
             Map.entry("delete.retention.ms", "CompactedPartitionTest#tombstoneOfASilentTopicGoesAfterItsRetention"),
+            Map.entry("errors.deadletterqueue.group.enable", "QueueTest#q6_6_deadLettersWaitUntilTheirTopicTakesThem"),
             Map.entry("flush.messages", "HandDrivenLoopTest#recordsAndTimeStartASyncInTheBackground"),
             Map.entry("flush.ms", "HandDrivenLoopTest#recordsAndTimeStartASyncInTheBackground"),
             Map.entry("follower.replication.throttled.replicas", "ReassignmentTest#partitionMovesWithEveryRecord"),

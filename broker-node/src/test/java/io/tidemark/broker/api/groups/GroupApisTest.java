@@ -9,8 +9,8 @@ import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.api.TestApis;
 import io.tidemark.broker.api.TestBroker;
 import io.tidemark.broker.app.StreamsMember;
-import io.tidemark.broker.coordinator.group.GroupSettings;
 import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.coordinator.group.TestGroups;
 import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -86,21 +86,19 @@ class GroupApisTest {
                 new MetadataRecord.PartitionCreated(
                         PartitionState.created(new PartitionId(TOPIC, 0), List.of(1), List.of(1), 1)));
         PartitionLoop loop = new PartitionLoop(0, 1, MonoClock.SYSTEM, null);
-        groups = new Groups(
-                1,
-                new GroupSettings(Map.of("offsets.topic.num.partitions", "3", "offsets.topic.replication.factor", "2")),
+        groups = TestGroups.of(
+                Map.of("offsets.topic.num.partitions", "3", "offsets.topic.replication.factor", "2"),
                 TopicSettings.defaults(LogSettings.DEFAULTS),
                 quorum,
                 new Partitions(List.of(loop)),
-                quorum,
-                () -> Long.MAX_VALUE,
-                Optional.empty());
+                () -> Long.MAX_VALUE);
         apis = GroupApis.register(
                         StreamsApis.register(TestApis.builder(quorum), groups, (call, topics, retryMs) -> Map.of()),
                         quorum,
                         1,
                         groups,
                         id -> Optional.empty(),
+                        key -> Optional.empty(),
                         new TransactionLevel(1, quorum, quorum, quorum))
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.records;
 
+import io.tidemark.broker.api.SegmentRegion;
 import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.net.RegionSource;
 import io.tidemark.broker.net.RegionsOf;

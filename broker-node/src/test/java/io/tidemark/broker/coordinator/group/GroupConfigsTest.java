@@ -2,6 +2,7 @@ package io.tidemark.broker.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import io.tidemark.config.GroupKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +83,8 @@ class GroupConfigsTest {
 
     @Test
     void theSameDefaultsCanChangeAsOnKafka() {
-        assertThat(GroupCoordinatorConfig.RECONFIGURABLE_CONFIGS)
+        assertThat(Sets.union(
+                        GroupCoordinatorConfig.RECONFIGURABLE_CONFIGS, ShareCoordinatorConfig.RECONFIGURABLE_CONFIGS))
                 .filteredOn(GroupKeys.names()::contains)
                 .containsExactlyInAnyOrderElementsOf(GroupKeys.DYNAMIC);
     }

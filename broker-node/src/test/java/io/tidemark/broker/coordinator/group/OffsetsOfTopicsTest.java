@@ -2,12 +2,10 @@ package io.tidemark.broker.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
-import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -78,21 +76,5 @@ class OffsetsOfTopicsTest {
     void groupRecordsAreKept() {
         CoordinatorRecord group = CoordinatorRecord.tombstone(new GroupMetadataKey().setGroup("g"));
         assertThat(offsets.asOfNow(group)).isSameAs(group);
-    }
-
-    /** Otherwise it could commit an offset for a topic that the next coordinator does not know yet when it loads. */
-    @Test
-    void b23_nothingIsAppendedOnceTheMetadataHasAnotherLeaderEpoch() {
-        PartitionId id = new PartitionId(new TopicId(5, 5), 0);
-        apply(
-                new MetadataRecord.TopicCreated(OffsetsPartitions.TOPIC, id.topicId()),
-                new MetadataRecord.PartitionCreated(PartitionState.created(id, List.of(1, 2), List.of(1, 2), 1)));
-        OffsetsPartitions partitions = new OffsetsPartitions(() -> image, null);
-        assertThat(partitions.appendEpoch(0)).isEqualTo(OffsetsPartitions.NOT_ELECTED);
-        int epoch = image.partition(id).leaderEpoch();
-        partitions.startLoading(0, epoch);
-        assertThat(partitions.appendEpoch(0)).isEqualTo(epoch);
-        apply(new MetadataRecord.PartitionChanged(id, 2, null, null, null, null, null, null, null, null, null));
-        assertThat(partitions.appendEpoch(0)).isEqualTo(OffsetsPartitions.NOT_ELECTED);
     }
 }

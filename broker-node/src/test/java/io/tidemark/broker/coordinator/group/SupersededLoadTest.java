@@ -28,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -62,11 +61,10 @@ class SupersededLoadTest {
         loop.wire(partitions, new NoFetchers());
         TopicSettings defaults = TopicSettings.defaults(LogSettings.DEFAULTS);
         publisher = new MetadataPublisher(ReplicaSettings.defaults(1), defaults, partitions);
-        groups = new Groups(
-                1, new GroupSettings(Map.of()), defaults, quorum, partitions, quorum, () -> 0, Optional.empty());
+        groups = TestGroups.of(Map.of(), defaults, quorum, partitions, () -> 0);
         quorum.register(1, "", new Endpoint("PLAINTEXT", "127.0.0.1", 1));
         quorum.apply(
-                new MetadataRecord.TopicCreated(OffsetsPartitions.TOPIC, ID.topicId()),
+                new MetadataRecord.TopicCreated(Groups.TOPIC, ID.topicId()),
                 new MetadataRecord.PartitionCreated(PartitionState.created(ID, List.of(1), List.of(1), 1)));
         publisher.publish(quorum.get());
         groups.published(quorum.get());

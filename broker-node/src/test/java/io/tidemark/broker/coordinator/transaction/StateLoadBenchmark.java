@@ -34,7 +34,7 @@ import org.openjdk.jmh.annotations.Warmup;
 import org.organicdesign.fp.collections.PersistentHashSet;
 
 /**
- * Measures the work of {@link StateLoader} for one partition (T2.23): reading from the page cache, replaying, and
+ * Measures the work of {@link CoordinatorLoad} for one partition (T2.23): reading from the page cache, replaying, and
  * building the coordinator. A broker loads rarely, so each fork loads once, without a warm-up, and with the memory
  * options of a broker in the benchmarks.
  */

@@ -319,6 +319,7 @@ class HealthOfLoopsTest {
     void diskWithoutItsReserveIsAWarningThatNamesTheLargestTopics() {
         created(0);
         created(1);
+        turns();
         room.update(100L << 30, 512L << 20);
         assertThat(lines(warnings()))
                 .containsExactly("only 512.0 MiB of the data disk are free, less than its reserve of 2.0 GiB"

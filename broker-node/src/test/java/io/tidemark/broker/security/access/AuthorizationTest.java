@@ -87,7 +87,7 @@ class AuthorizationTest {
 
     @Test
     void apiWithoutARuleCannotBeRegistered() {
-        assertThatThrownBy(() -> TestApis.builder(quorum).register(ApiKeys.SHARE_FETCH, call -> {}))
+        assertThatThrownBy(() -> TestApis.builder(quorum).register(ApiKeys.VOTE, call -> {}))
                 .hasMessageContaining("no rule");
     }
 

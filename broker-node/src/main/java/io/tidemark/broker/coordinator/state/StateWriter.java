@@ -1,7 +1,8 @@
-package io.tidemark.broker.coordinator.group;
+package io.tidemark.broker.coordinator.state;
 
 import io.tidemark.broker.core.transaction.Marker;
 import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.partition.DeletionSink;
 import io.tidemark.broker.partition.MarkListener;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.TransactionalWrite;
@@ -23,8 +24,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -35,12 +36,12 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * the leader epoch in which the coordinator was loaded. Called on the coordinator's threads, which wait for the
  * partition loop.
  */
-final class OffsetsWriter implements PartitionWriter {
+final class StateWriter implements PartitionWriter {
     /** From this version of TxnOffsetCommit on, clients know TRANSACTION_ABORTABLE. */
     private static final int ABORTABLE_VERSION = 4;
 
     private final int brokerId;
-    private final OffsetsPartitions partitions;
+    private final StatePartitions partitions;
     private final Elections elections;
     private final TopicSettings defaults;
     private final long patienceMs;
@@ -53,9 +54,9 @@ final class OffsetsWriter implements PartitionWriter {
      * @param patienceMs how long an append waits for the partition to accept it
      * @param closed returns true once the broker shuts down
      */
-    OffsetsWriter(
+    StateWriter(
             int brokerId,
-            OffsetsPartitions partitions,
+            StatePartitions partitions,
             Elections elections,
             TopicSettings defaults,
             long patienceMs,
@@ -98,8 +99,13 @@ final class OffsetsWriter implements PartitionWriter {
 
         @Override
         public void reached(long highWatermark) {
-            if (!silent) {
-                listener.onHighWatermarkUpdated(tp, highWatermark);
+            try {
+                if (!silent) {
+                    listener.onHighWatermarkUpdated(tp, highWatermark);
+                }
+            } catch (NotCoordinatorException e) {
+                // The coordinator is shutting down. Its exception would fail the partition, and make the stop unclean.
+                silent = true;
             }
         }
 
@@ -198,8 +204,8 @@ final class OffsetsWriter implements PartitionWriter {
                         CoordinatorBatch.exception(known ? error : ErrorCode.INVALID_TXN_STATE, null));
             }
         };
-        TransactionalWrite write =
-                new TransactionalWrite(transactionalId, apiVersion >= Groups.NEW_CLIENT_VERSION, Long.MAX_VALUE);
+        TransactionalWrite write = new TransactionalWrite(
+                transactionalId, apiVersion >= HostedCoordinator.NEW_CLIENT_VERSION, Long.MAX_VALUE);
         partitions.onLoop(
                 tp.partition(),
                 host -> host.transactions().register(new Producer(producerId, producerEpoch), write, then),
@@ -207,9 +213,21 @@ final class OffsetsWriter implements PartitionWriter {
         return registered;
     }
 
+    /** Q3.2: does what DeleteRecords does. */
     @Override
     public CompletableFuture<Void> deleteRecords(TopicPartition tp, long deleteBeforeOffset) {
-        return CompletableFuture.failedFuture(
-                new UnsupportedVersionException("records of " + tp.topic() + " are removed by compaction alone"));
+        CompletableFuture<Void> deleted = new CompletableFuture<>();
+        DeletionSink sink = (error, lowWatermark) -> {
+            if (error == ErrorCode.NONE) {
+                deleted.complete(null);
+            } else {
+                deleted.completeExceptionally(CoordinatorBatch.exception(error, null));
+            }
+        };
+        partitions.onLoop(
+                tp.partition(),
+                host -> host.writes().deleteRecords(deleteBeforeOffset, (int) patienceMs, sink),
+                () -> sink.answered(ErrorCode.NOT_LEADER_OR_FOLLOWER, -1));
+        return deleted;
     }
 }

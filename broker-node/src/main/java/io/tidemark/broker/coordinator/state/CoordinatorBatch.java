@@ -1,4 +1,4 @@
-package io.tidemark.broker.coordinator.group;
+package io.tidemark.broker.coordinator.state;
 
 import io.tidemark.broker.partition.ClientBatch;
 import io.tidemark.broker.storage.log.BatchHeader;
@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * One batch that a group coordinator appends. It has its own copy of the bytes, because the coordinator builds its next
+ * One batch that a coordinator appends. It has its own copy of the bytes, because the coordinator builds its next
  * batch in the same buffer. It can be withdrawn until the partition accepts it.
  */
 final class CoordinatorBatch implements ClientBatch {
@@ -66,8 +66,7 @@ final class CoordinatorBatch implements ClientBatch {
                     + settings.log().maxMessageBytes()));
         }
         if (!stage.compareAndSet(Stage.WAITING, Stage.TAKEN)) {
-            throw new RefusedException(
-                    new TimeoutException("the group coordinator timed out while waiting for the write"));
+            throw new RefusedException(new TimeoutException("the coordinator timed out while waiting for the write"));
         }
         BatchHeader.assign(bytes, 0, baseOffset, leaderEpoch);
         return bytes;

@@ -1,22 +1,21 @@
-package io.tidemark.broker.coordinator.group;
+package io.tidemark.broker.coordinator.state;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
-import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies Kafka's group coordinator of elections and resignations, and decides which load of a partition counts. The
+ * Notifies Kafka's coordinator of elections and resignations, and decides which load of a partition counts. The
  * coordinator applies the result of a load to the partition's present state, whichever election began the load. So only
  * the load of the last election may report its result, and it does so under the lock of the elections. A load that
  * fails reports nothing: clients keep getting COORDINATOR_LOAD_IN_PROGRESS, and the election is repeated. Thread-safe.
@@ -48,7 +47,9 @@ final class Elections {
         }
     }
 
-    private final Supplier<GroupCoordinator> coordinator;
+    private final String subject;
+    private final BiConsumer<Integer, Integer> onElection;
+    private final IntConsumer onResignation;
     /** The attempt that counts, for each partition that this broker leads. */
     private final Map<Integer, Attempt> current = new TreeMap<>();
     /** The elections whose load the coordinator has not started yet. It starts one for each, in order. */
@@ -56,8 +57,14 @@ final class Elections {
 
     private final Map<Integer, Attempt> lastStarted = new HashMap<>();
 
-    Elections(Supplier<GroupCoordinator> coordinator) {
-        this.coordinator = coordinator;
+    /**
+     * @param subject begins a message about a partition, whose number follows
+     * @param onElection passes a partition and its leader epoch to the coordinator
+     */
+    Elections(String subject, BiConsumer<Integer, Integer> onElection, IntConsumer onResignation) {
+        this.subject = subject;
+        this.onElection = onElection;
+        this.onResignation = onResignation;
     }
 
     /** An earlier election for the partition must have been ended by {@link #resign}. */
@@ -68,13 +75,12 @@ final class Elections {
     private void announce(Attempt attempt) {
         current.put(attempt.partition, attempt);
         announced.computeIfAbsent(attempt.partition, key -> new ArrayDeque<>()).add(attempt);
-        coordinator.get().onElection(attempt.partition, attempt.epoch);
+        onElection.accept(attempt.partition, attempt.epoch);
     }
 
-    /** Without an epoch the coordinator drops the partition in any case, so the next election always starts a load. */
     synchronized void resign(int partition) {
         current.remove(partition);
-        coordinator.get().onResignation(partition, OptionalInt.empty());
+        onResignation.accept(partition);
     }
 
     /** Called when the coordinator starts a load. It does so without an election if it is out of step with the log. */
@@ -125,7 +131,7 @@ final class Elections {
     synchronized void unloaded(int partition) {
         Attempt attempt = lastStarted.get(partition);
         if (counts(attempt)) {
-            failed(attempt, new IllegalStateException("the group coordinator has dropped them; its log says why"));
+            failed(attempt, new IllegalStateException("the coordinator has dropped them; its log says why"));
         }
     }
 
@@ -140,12 +146,12 @@ final class Elections {
     synchronized List<String> problems() {
         return current.values().stream()
                 .filter(attempt -> attempt.problem != null)
-                .map(Elections::line)
+                .map(this::line)
                 .toList();
     }
 
-    private static String line(Attempt attempt) {
-        return "the groups of " + OffsetsPartitions.TOPIC + "-" + attempt.partition + " are not served: "
+    private String line(Attempt attempt) {
+        return subject + "-" + attempt.partition + " are not served: "
                 + attempt.problem.replaceAll("\\R", " ")
                 + ". If this lasts, move the leadership of the partition to another broker";
     }

@@ -1,4 +1,4 @@
-package io.tidemark.broker.api.records;
+package io.tidemark.broker.api;
 
 import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.net.RegionSource;
@@ -7,10 +7,9 @@ import java.nio.channels.FileChannel;
 import java.util.List;
 
 /** Adapts a slice of a segment file to the network layer. */
-record SegmentRegion(FileSlice slice) implements RegionSource {
-    /** Takes over the caller's reference to the slice. */
-    static RegionRecords records(FileSlice slice) {
-        List<FileSlice> parts = slice.split();
+public record SegmentRegion(FileSlice slice) implements RegionSource {
+    /** Takes over the caller's references to the slices, which must have no holes. */
+    public static RegionRecords records(List<FileSlice> parts) {
         return parts.size() == 1
                 ? RegionRecords.of(new SegmentRegion(parts.get(0)))
                 : new RegionRecords(parts.stream().map(SegmentRegion::new).toList());

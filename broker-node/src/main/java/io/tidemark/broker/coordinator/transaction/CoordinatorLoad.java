@@ -1,15 +1,12 @@
 package io.tidemark.broker.coordinator.transaction;
 
+import io.tidemark.broker.coordinator.state.StateReader;
 import io.tidemark.broker.core.transaction.Coordinator;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.partition.ReadSink;
 import io.tidemark.broker.partition.loop.PartitionLoop;
-import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ErrorCode;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,13 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads a coordinator from its partition (T2.23): reads on the partition loop, and decodes on a reader thread. Damaged
- * records are read again until they are repaired; after any other failure the load starts again. It ends without a
- * result when its leader epoch does.
+ * Builds a coordinator from its partition (T2.23). After a failure the load starts again. It ends without a result when
+ * its leader epoch does.
  */
-final class StateLoader implements ReadSink {
-    private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
-    private static final long REPAIR_WAIT_MS = 200;
+final class CoordinatorLoad implements StateReader.Load {
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLoad.class);
+    private static final long FIRST_RETRY_MS = 200;
     private static final long LONGEST_RETRY_MS = 30_000;
 
     private final TransactionContext context;
@@ -34,14 +30,14 @@ final class StateLoader implements ReadSink {
     private final long startedMs;
     private final Consumer<Coordinator> then;
     private StateReplay replay = new StateReplay();
-    private long retryMs = REPAIR_WAIT_MS;
+    private long retryMs = FIRST_RETRY_MS;
     /** Null unless the load waits for a repair. */
     private volatile String damage;
     /** The reason why the last attempt failed; null if none has failed, or one has succeeded. */
     private volatile String failure;
 
     /** @param then receives the coordinator on the loop */
-    StateLoader(
+    CoordinatorLoad(
             TransactionContext context, PartitionLoop loop, PartitionHost host, int epoch, Consumer<Coordinator> then) {
         this.context = context;
         this.loop = loop;
@@ -58,17 +54,17 @@ final class StateLoader implements ReadSink {
         return waiting == null ? failure : waiting;
     }
 
-    void readNext() {
-        host.coordinator().read(epoch, replay.next(), context.loadBytes(), this);
+    void start() {
+        new StateReader(loop, host, epoch, context.loadBytes(), loop.ports().readers(), replay, this).readNext();
     }
 
     @Override
-    public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
-        damage = null;
-        if (slice != null) {
-            beside(() -> replay(slice, logStart));
-            return;
-        }
+    public void stalled(String problem) {
+        damage = problem;
+    }
+
+    @Override
+    public void reachedEnd(long endOffset) {
         long logEnd = host.replica().stagedEnd();
         MonoTime now = loop.now();
         WallTime wall = context.wallTime();
@@ -87,21 +83,9 @@ final class StateLoader implements ReadSink {
             try {
                 loop.post(work.get());
             } catch (RuntimeException | Error e) {
-                loop.post(() -> unreadable(e));
+                loop.post(() -> failed(e));
             }
         });
-    }
-
-    private Runnable replay(FileSlice slice, long logStart) {
-        try {
-            ByteBuffer batches = ByteBuffer.allocate(slice.length());
-            slice.copyTo(batches);
-            return replay.replay(batches.flip(), logStart) ? this::readNext : this::damaged;
-        } catch (IOException e) {
-            return this::damaged;
-        } finally {
-            slice.release();
-        }
     }
 
     private void loaded(Coordinator coordinator, int ids) {
@@ -116,15 +100,9 @@ final class StateLoader implements ReadSink {
         then.accept(coordinator);
     }
 
-    /** G3.7: this broker stays the leader during the repair, so no election would start another load. */
-    private void damaged() {
-        damage = "the record at offset " + replay.next() + " is damaged and waits for its repair";
-        host.damage().met(replay.next());
-        loop.at(loop.now().ms() + REPAIR_WAIT_MS, this::readNext);
-    }
-
     /** T2.22. */
-    private void unreadable(Throwable cause) {
+    @Override
+    public void failed(Throwable cause) {
         String problem = "a record at or before offset " + replay.next() + " cannot be read: "
                 + Objects.toString(cause.getMessage(), cause.toString())
                 + ". The load is retried; if this lasts, upgrade this broker, or move the leadership of the partition to"
@@ -134,19 +112,12 @@ final class StateLoader implements ReadSink {
         }
         failure = problem;
         replay = new StateReplay();
-        loop.at(loop.now().ms() + retryMs, this::readNext);
+        loop.at(loop.now().ms() + retryMs, this::start);
         retryMs = Math.min(LONGEST_RETRY_MS, 2 * retryMs);
     }
 
     @Override
-    public void diverges(int otherEpoch, long endOffset, long highWatermark, long logStart) {
-        throw new IllegalStateException("a read of the leader's own log does not diverge");
-    }
-
-    @Override
-    public void refused(ErrorCode error, long highWatermark, long logStart) {
-        if (!host.failed() && error != ErrorCode.NOT_LEADER_OR_FOLLOWER) {
-            damaged();
-        }
+    public void refused(ErrorCode error) {
+        // The coordinator's host learns of the end of its epoch as a MarkListener.
     }
 }

@@ -1,4 +1,4 @@
-package io.tidemark.broker.coordinator.group;
+package io.tidemark.broker.coordinator.state;
 
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
@@ -17,11 +18,11 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
 
 /**
- * Translates the cluster image into Kafka's, for the group coordinator: topics, partitions, and the racks of the
+ * Translates the cluster image into Kafka's, for the coordinator: topics, partitions, and the racks of the
  * replicas. It leaves out leaders, ISRs and everything else that changes often, because every change makes groups check
  * their subscriptions again. Not thread-safe.
  */
-final class GroupMetadata {
+final class KafkaImage {
     private ClusterImage reflected = ClusterImage.EMPTY;
     private MetadataImage image = MetadataImage.EMPTY;
 
@@ -41,6 +42,10 @@ final class GroupMetadata {
     MetadataDelta advance(ClusterImage newer) {
         MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
         boolean changed = brokers(newer, delta) | topics(newer, delta);
+        if (image == MetadataImage.EMPTY) {
+            // Q3.2: the share coordinator trims its log only if the image has this feature.
+            delta.replay(new FeatureLevelRecord().setName("share.version").setFeatureLevel((short) 1));
+        }
         reflected = newer;
         if (!changed) {
             return null;

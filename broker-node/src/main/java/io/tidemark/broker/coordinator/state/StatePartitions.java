@@ -1,4 +1,4 @@
-package io.tidemark.broker.coordinator.group;
+package io.tidemark.broker.coordinator.state;
 
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -11,22 +11,22 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.common.internals.Topic;
 
 /**
- * Runs work of the group coordinator on the partition loops of {@code __consumer_offsets}, and keeps the leader epochs
- * in which they were loaded. May be called on any thread.
+ * Runs work of a coordinator on the partition loops of its topic, and keeps the leader epochs in which the partitions
+ * were loaded. May be called on any thread.
  */
-final class OffsetsPartitions {
-    static final String TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
+final class StatePartitions {
     /** A leader epoch that no partition ever has. */
     static final int NOT_ELECTED = -1;
 
+    private final String name;
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
     private final Map<Integer, Integer> loaded = new ConcurrentHashMap<>();
 
-    OffsetsPartitions(Supplier<ClusterImage> image, Partitions partitions) {
+    StatePartitions(String name, Supplier<ClusterImage> image, Partitions partitions) {
+        this.name = name;
         this.image = image;
         this.partitions = partitions;
     }
@@ -52,7 +52,7 @@ final class OffsetsPartitions {
      */
     int appendEpoch(int partition) {
         int epoch = loadedEpoch(partition);
-        TopicState topic = image.get().topic(TOPIC);
+        TopicState topic = image.get().topic(name);
         PartitionState state = topic == null ? null : topic.partition(partition);
         return state != null && state.leaderEpoch() == epoch ? epoch : NOT_ELECTED;
     }
@@ -62,7 +62,7 @@ final class OffsetsPartitions {
      * {@code missing} instead, on that loop or on the calling thread.
      */
     void onLoop(int partition, Consumer<PartitionHost> work, Runnable missing) {
-        TopicState topic = image.get().topic(TOPIC);
+        TopicState topic = image.get().topic(name);
         if (topic == null) {
             missing.run();
             return;
@@ -77,5 +77,9 @@ final class OffsetsPartitions {
                 work.accept(host);
             }
         });
+    }
+
+    PartitionLoop loopOf(PartitionHost host) {
+        return partitions.loopOf(host.id());
     }
 }

@@ -1,0 +1,245 @@
+package io.tidemark.broker.api.share;
+
+import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.coordinator.share.Queues;
+import io.tidemark.broker.coordinator.share.Seat;
+import io.tidemark.broker.coordinator.share.ShareContext;
+import io.tidemark.broker.core.share.Demand;
+import io.tidemark.broker.net.Call;
+import io.tidemark.broker.partition.EarliestTimer;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.security.access.Rights;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Handles one request of a session until it is answered: passes on its acknowledgements, and looks at the ready
+ * partitions one after the other while those are written (Q5.4, Q5.8). Used on the session's loop only.
+ */
+final class ShareCall {
+    /** Clients repeat a request at once, so the same error again is answered only after this time. */
+    private static final long REPEATED_ERROR_MS = 100;
+
+    /** Fewer than for a Fetch, because the first look at a partition starts its load. */
+    private static final int LOOKS_PER_TURN = 64;
+
+    private final Call call;
+    private final ShareRequest request;
+    private final ShareSession session;
+    private final Queues queues;
+    private final PartitionLoop home;
+    private final int maxBytes;
+    private final ShareAnswer answer = new ShareAnswer();
+    private final EarliestTimer timer;
+
+    /** The partitions that have had records or an error. The next fetch looks at them again, and this one does not. */
+    private final Set<ShareSession.Entry> served = new LinkedHashSet<>();
+
+    /** The partitions that have fewer bytes than the client's minimum, with their bytes. */
+    private final Map<ShareSession.Entry, Integer> scarce = new LinkedHashMap<>();
+
+    private long scarceBytes;
+    private int minBytes;
+
+    /** The acknowledgements that are not answered, and one more until all are passed on. */
+    private int unanswered = 1;
+
+    private boolean fetching;
+    private boolean waits;
+    private boolean looking;
+    private boolean stepping;
+    private boolean done;
+
+    /** @param maxBytes the broker's {@code fetch.max.bytes} */
+    ShareCall(Call call, ShareRequest request, ShareSession session, Queues queues, int maxBytes) {
+        this.call = call;
+        this.request = request;
+        this.session = session;
+        this.queues = queues;
+        this.home = session.home();
+        this.maxBytes = request.fetches() ? Math.max(1, Math.min(maxBytes, request.fetch.maxBytes())) : 0;
+        this.timer = new EarliestTimer(home, this::expire);
+    }
+
+    void start() {
+        session.begin(this);
+        request.rows.forEach(this::acknowledge);
+        if (request.fetches() && session.size() > 0 && call.allowance().takeFetched(0)) {
+            fetching = true;
+            waits = request.fetch.maxWaitMs() > 0;
+            minBytes = waits ? Math.min(request.fetch.minBytes(), maxBytes) : 0;
+            timer.noLaterThan(waits ? home.now().ms() + request.fetch.maxWaitMs() : Long.MAX_VALUE);
+        }
+        unanswered--;
+        advance();
+    }
+
+    private void acknowledge(ShareName name, ShareRequest.Row row) {
+        if (request.fetch != null && !row.acknowledges()) {
+            return;
+        }
+        Errors refusal = refusal(name);
+        if (row.malformed) {
+            answer.acknowledged(
+                    name,
+                    Errors.INVALID_REQUEST,
+                    "acknowledgements must ascend, and have one valid type, or one for each record");
+        } else if (refusal != Errors.NONE || !row.acknowledges()) {
+            answer.acknowledged(name, refusal, null);
+        } else {
+            unanswered++;
+            queues.acknowledge(
+                    session,
+                    name.id(),
+                    row.acknowledgements,
+                    (error, message) -> home.execute(() -> {
+                        answer.acknowledged(name, Errors.forCode(error.clientCode()), message);
+                        unanswered--;
+                        advance();
+                    }));
+        }
+    }
+
+    private Errors refusal(ShareName name) {
+        Rights rights = call.rights();
+        // A connection remembers permissions on its own loop only.
+        return name.refusal(
+                queues.context().image().get(),
+                call.loopIndex() == home.index()
+                        ? rights::mayRead
+                        : topic -> rights.may(AclOperation.READ, ResourceType.TOPIC, topic.name()));
+    }
+
+    /** Looks at a partition that has called. Returns false if this request cannot do that at once. */
+    boolean answerCall(ShareSession.Entry entry) {
+        if (!call.rights().has(AclOperation.READ, ResourceType.GROUP, request.group)) {
+            hurry(); // The right was removed during the wait. The next request is refused.
+        }
+        return lookIfFree(entry);
+    }
+
+    private boolean lookIfFree(ShareSession.Entry entry) {
+        boolean free = fetching && !looking && !served.contains(entry);
+        if (free) {
+            look(entry);
+        }
+        return free;
+    }
+
+    /** Answers as soon as the acknowledgements are, and looks at no further partition. */
+    void hurry() {
+        fetching = false;
+        advance();
+    }
+
+    private void expire() {
+        waits = false;
+        takeAnyBytes();
+        advance();
+    }
+
+    private void takeAnyBytes() {
+        minBytes = 0;
+        session.makeReady(scarce.keySet());
+        scarce.clear();
+    }
+
+    /** Uses no recursion for outcomes that are known at once. */
+    void advance() {
+        if (stepping || done) {
+            return;
+        }
+        stepping = true;
+        for (int looks = 0; fetching && !looking && session.readyCount() > 0; looks++) {
+            if (looks == LOOKS_PER_TURN) {
+                looking = true;
+                home.slices().next(this::looked);
+            } else {
+                lookIfFree(session.takeReady());
+            }
+        }
+        stepping = false;
+        if (!looking) {
+            fetching &= waits;
+            if (!fetching && unanswered == 0) {
+                respond();
+            }
+        }
+    }
+
+    private void look(ShareSession.Entry entry) {
+        looking = true;
+        Errors refusal = refusal(entry.name);
+        if (refusal != Errors.NONE) {
+            session.giveUpSeat(entry);
+            note(entry, refusal);
+            looked();
+            return;
+        }
+        ShareFetchRequestData fetch = request.fetch;
+        Demand demand = new Demand(
+                fetch.maxRecords() - answer.records(),
+                fetch.batchSize() > 0 ? fetch.batchSize() : Integer.MAX_VALUE,
+                fetch.shareAcquireMode() == 1);
+        int bytes = Math.max(1, (maxBytes - answer.bytes()) / (session.readyCount() + 1));
+        queues.take(
+                session.seatOf(entry),
+                new Seat.Order(demand, bytes, minBytes, call.allowance()),
+                outcome -> home.execute(() -> found(entry, outcome)));
+    }
+
+    private void found(ShareSession.Entry entry, Seat.Served outcome) {
+        note(entry, Errors.forCode(outcome.error().clientCode()));
+        if (!outcome.ranges().isEmpty()) {
+            served.add(entry);
+            answer.acquired(entry.name, outcome);
+            waits = false;
+            fetching &= answer.records() < request.fetch.maxRecords() && answer.bytes() < maxBytes;
+        } else if (outcome.tooFewBytes() > 0) {
+            scarceBytes += outcome.tooFewBytes() - scarce.getOrDefault(entry, 0);
+            scarce.put(entry, outcome.tooFewBytes());
+        }
+        if (!waits || scarceBytes >= minBytes) {
+            takeAnyBytes();
+        }
+        looked();
+    }
+
+    private void note(ShareSession.Entry entry, Errors error) {
+        waits &= !session.isNews(entry, error);
+        if (error != Errors.NONE) {
+            served.add(entry);
+            answer.refused(entry.name, error);
+            timer.noLaterThan(home.now().ms() + REPEATED_ERROR_MS);
+        }
+    }
+
+    private void looked() {
+        looking = false;
+        advance();
+    }
+
+    private void respond() {
+        done = true;
+        timer.cancel();
+        takeAnyBytes();
+        session.makeReady(served);
+        if (request.fetches()) {
+            session.report(answer::row);
+            home.tally().add(Counted.BYTES_OUT, answer.bytes());
+            call.allowance().chargeAcquired(answer.bytes());
+        }
+        session.finished(this);
+        ShareContext context = queues.context();
+        ClusterView view = new ClusterView(context.image().get(), call.listenerName(), context.brokerId());
+        int lockMs = queues.lockMs(request.group);
+        call.respond(request.fetch != null ? answer.toFetch(view, lockMs) : answer.toAcknowledge(view, lockMs));
+    }
+}

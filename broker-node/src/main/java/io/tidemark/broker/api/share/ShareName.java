@@ -1,0 +1,38 @@
+package io.tidemark.broker.api.share;
+
+import io.tidemark.broker.api.ClusterView;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.TopicState;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/** A partition as a request names it. It need not exist. */
+record ShareName(Uuid topic, int partition) implements Comparable<ShareName> {
+    static ShareName of(PartitionId id) {
+        return new ShareName(ClusterView.uuid(id.topicId()), id.partition());
+    }
+
+    /** Must be called only for a partition that exists. */
+    PartitionId id() {
+        return new PartitionId(ClusterView.topicId(topic), partition);
+    }
+
+    /** Q5.10: returns NONE if the partition exists and the client may read it. */
+    Errors refusal(ClusterImage image, Predicate<TopicState> mayRead) {
+        TopicState known = image.topic(ClusterView.topicId(topic));
+        if (known == null) {
+            return Errors.UNKNOWN_TOPIC_ID;
+        } else if (!mayRead.test(known)) {
+            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        }
+        return known.partition(partition) == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.NONE;
+    }
+
+    @Override
+    public int compareTo(ShareName other) {
+        int byTopic = topic.compareTo(other.topic);
+        return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
+    }
+}

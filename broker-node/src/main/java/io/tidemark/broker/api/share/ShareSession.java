@@ -1,0 +1,226 @@
+package io.tidemark.broker.api.share;
+
+import io.tidemark.broker.coordinator.share.Queues;
+import io.tidemark.broker.coordinator.share.Seat;
+import io.tidemark.broker.net.Call;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The partitions that one member fetches from this broker (Q5.1). A fetch looks only at those that are ready; the others
+ * wait in their partitions' lines. Used on the loop of the connection that opened it, except as a {@link Seat.Owner}.
+ */
+final class ShareSession implements Seat.Owner {
+    /** One partition of the session. */
+    static final class Entry {
+        final ShareName name;
+
+        /** Null until the partition is known to exist and to be allowed. */
+        private Seat seat;
+
+        private Errors lastError = Errors.NONE;
+
+        private Entry(ShareName name) {
+            this.name = name;
+        }
+    }
+
+    private final Queues queues;
+    private final PartitionLoop home;
+    private final String group;
+    private final String member;
+    private final String client;
+    private final long connection;
+    private final Map<ShareName, Entry> entries = new TreeMap<>();
+
+    /** Q5.4: one that has had records goes to the end. */
+    private final Set<Entry> ready = new LinkedHashSet<>();
+
+    /** Those that are new or had an error. Each gets a row, also without records, once it is served. */
+    private final Set<Entry> unreported = new LinkedHashSet<>();
+
+    private int nextEpoch = 1;
+
+    /** The newest request, until it is answered; else null. */
+    private ShareCall current;
+
+    private volatile boolean over;
+    private volatile boolean givesBack;
+
+    ShareSession(Queues queues, PartitionLoop home, ShareRequest request, Call call) {
+        this.queues = queues;
+        this.home = home;
+        this.group = request.group;
+        this.member = request.member;
+        this.client = Objects.toString(call.header().clientId(), "") + " at "
+                + call.clientAddress().getHostAddress();
+        this.connection = call.connectionId();
+    }
+
+    @Override
+    public String group() {
+        return group;
+    }
+
+    @Override
+    public String member() {
+        return member;
+    }
+
+    @Override
+    public String client() {
+        return client;
+    }
+
+    @Override
+    public boolean isOver() {
+        return over;
+    }
+
+    @Override
+    public boolean givesBack() {
+        return givesBack;
+    }
+
+    @Override
+    public void called(Seat seat) {
+        home.post(() -> {
+            Entry entry = entries.get(ShareName.of(seat.partition()));
+            if (entry != null && entry.seat == seat && (current == null || !current.answerCall(entry))) {
+                queues.pass(seat);
+                ready.add(entry);
+            }
+        });
+    }
+
+    PartitionLoop home() {
+        return home;
+    }
+
+    long connection() {
+        return connection;
+    }
+
+    int size() {
+        return entries.size();
+    }
+
+    /** Returns false if a request may not have this epoch. */
+    boolean advance(int epoch) {
+        boolean expected = epoch == nextEpoch;
+        if (expected) {
+            nextEpoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+        }
+        return expected || epoch == ShareRequest.CLOSING_EPOCH;
+    }
+
+    /** Adds and removes the partitions that a ShareFetch names. */
+    void update(ShareRequest request) {
+        for (ShareName name : request.rows.keySet()) {
+            ready.add(entries.computeIfAbsent(name, added -> {
+                Entry entry = new Entry(added);
+                unreported.add(entry);
+                return entry;
+            }));
+        }
+        for (ShareName name : request.forgotten) {
+            Entry entry = entries.remove(name);
+            if (entry != null) {
+                ready.remove(entry);
+                unreported.remove(entry);
+                giveUpSeat(entry);
+            }
+        }
+    }
+
+    Seat seatOf(Entry entry) {
+        if (entry.seat == null) {
+            entry.seat = new Seat(this, entry.name.id());
+        }
+        return entry.seat;
+    }
+
+    void giveUpSeat(Entry entry) {
+        if (entry.seat != null) {
+            queues.leave(entry.seat);
+            entry.seat = null;
+        }
+    }
+
+    int readyCount() {
+        return ready.size();
+    }
+
+    /** Must not be called if none is ready. */
+    Entry takeReady() {
+        Entry first = ready.iterator().next();
+        ready.remove(first);
+        return first;
+    }
+
+    void makeReady(Collection<Entry> again) {
+        for (Entry entry : again) {
+            if (entries.get(entry.name) == entry) {
+                ready.add(entry);
+            }
+        }
+    }
+
+    /** Notes the outcome of a look. Returns true if it is an error that the look before did not have. */
+    boolean isNews(Entry entry, Errors error) {
+        boolean news = error != Errors.NONE && error != entry.lastError;
+        entry.lastError = error;
+        if (news && entries.get(entry.name) == entry) {
+            unreported.add(entry);
+        }
+        return news;
+    }
+
+    /** Passes the partitions on that have begun to be served since the last call. */
+    void report(Consumer<ShareName> row) {
+        unreported.removeIf(entry -> {
+            boolean served = entry.lastError == Errors.NONE && entry.seat != null && entry.seat.isAdmitted();
+            if (served) {
+                row.accept(entry.name);
+            }
+            return served;
+        });
+    }
+
+    void begin(ShareCall call) {
+        current = call;
+    }
+
+    /** A request may end after the next one has begun, and make partitions ready for that. */
+    void finished(ShareCall call) {
+        if (current == call) {
+            current = null;
+        } else if (current != null) {
+            current.advance();
+        }
+    }
+
+    /** Q5.2: ends the wait of the current fetch. */
+    void hurry() {
+        if (current != null) {
+            current.hurry();
+        }
+    }
+
+    void end(boolean last) {
+        givesBack = last;
+        over = true;
+        queues.leave(this);
+        entries.clear();
+        ready.clear();
+        unreported.clear();
+        hurry();
+    }
+}

@@ -1,0 +1,54 @@
+package io.tidemark.broker.coordinator.group;
+
+import io.tidemark.broker.coordinator.state.CoordinatorKind;
+import io.tidemark.model.metadata.ClusterImage;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes the records of one load to the group coordinator, without the offsets of deleted topics (B23). */
+final class GroupReplay implements CoordinatorKind.Replay {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupReplay.class);
+
+    /** Q1.9: Kafka's coordinator has no exception of its own for a record of another kind of group. */
+    private static final Pattern OTHER_KIND = Pattern.compile("is not a (consumer|streams|share) group\\.?$");
+
+    private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+    private final TopicPartition partition;
+    private final CoordinatorPlayback<CoordinatorRecord> playback;
+    private final OffsetsOfTopics offsets;
+
+    GroupReplay(
+            TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback, Supplier<ClusterImage> image) {
+        this.partition = partition;
+        this.playback = playback;
+        this.offsets = new OffsetsOfTopics(image);
+    }
+
+    @Override
+    public void apply(Record record, long producerId, short producerEpoch) {
+        CoordinatorRecord replayed = offsets.asOfNow(serde.deserialize(record.key(), record.value()));
+        try {
+            playback.replay(record.offset(), producerId, producerEpoch, replayed);
+        } catch (IllegalStateException e) {
+            if (record.hasValue()
+                    || !OTHER_KIND.matcher(String.valueOf(e.getMessage())).find()) {
+                throw e;
+            }
+            LOG.debug("{}: the tombstone at offset {} has nothing to delete", partition, record.offset(), e);
+        }
+    }
+
+    @Override
+    public void ended() {
+        if (!offsets.dropped().isEmpty()) {
+            LOG.info("{}: ignoring the committed offsets of deleted topics: {}", partition, offsets.dropped());
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.tidemark.broker.coordinator.group;
+
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.QuorumCommand;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
+
+/** The settings for share groups in the broker's properties (Q6.1). */
+public final class ShareSettings {
+    public static final String VERSION = "share.version";
+    public static final int LATEST_VERSION = 2;
+    public static final String REPLICAS = "share.coordinator.state.topic.replication.factor";
+
+    /** The key of a group that names the topic of its dead letters. */
+    public static final String LETTER_TOPIC = "errors.deadletterqueue.topic.name";
+
+    public static final String LETTER_PREFIX = "errors.deadletterqueue.topic.name.prefix";
+
+    private static final String PARTITIONS = "share.coordinator.state.topic.num.partitions";
+    private static final String MIN_ISR = "share.coordinator.state.topic.min.isr";
+
+    private final AbstractConfig parsed;
+    private final ShareGroupConfig limits;
+    private final ShareCoordinatorConfig coordinator;
+    private final int version;
+
+    ShareSettings(AbstractConfig parsed) {
+        this.parsed = parsed;
+        this.limits = new ShareGroupConfig(parsed);
+        this.coordinator = new ShareCoordinatorConfig(parsed);
+        this.version = parsed.getInt(VERSION);
+    }
+
+    /** Adds the keys that the group coordinator does not define. */
+    static void define(ConfigDef keys) {
+        Stream.of(ShareGroupConfig.CONFIG_DEF, ShareCoordinatorConfig.CONFIG_DEF)
+                .flatMap(more -> more.configKeys().values().stream())
+                .filter(key -> !keys.names().contains(key.name))
+                .forEach(keys::define);
+        keys.define(
+                VERSION,
+                ConfigDef.Type.INT,
+                LATEST_VERSION,
+                ConfigDef.Range.between(0, LATEST_VERSION),
+                ConfigDef.Importance.LOW,
+                "0 turns share groups off, and 1 their dead letters. Give all brokers the same value.");
+    }
+
+    public int version() {
+        return version;
+    }
+
+    /** Q2.8: says why this broker serves no share groups at that metadata level; null if it does. */
+    public String refusal(int level) {
+        return version == 0
+                ? "share groups are turned off: remove " + VERSION + "=0 from the brokers' files"
+                : MetadataLevel.shareProblem(level);
+    }
+
+    public ShareGroupConfig limits() {
+        return limits;
+    }
+
+    public ShareCoordinatorConfig coordinator() {
+        return coordinator;
+    }
+
+    public int mostSessions() {
+        return limits.shareGroupMaxShareSessions();
+    }
+
+    public String letterPrefix() {
+        return parsed.getString(LETTER_PREFIX);
+    }
+
+    public boolean createsLetterTopics() {
+        return parsed.getBoolean("errors.deadletterqueue.auto.create.topics.enable");
+    }
+
+    /** Q3.2: unless it has keys of its own, the topic is laid out like that of the offsets, which fits the cluster. */
+    public QuorumCommand.NewTopic stateTopic() {
+        Set<String> given = parsed.originals().keySet();
+        int partitions = parsed.getInt(given.contains(PARTITIONS) ? PARTITIONS : "offsets.topic.num.partitions");
+        int replicas = parsed.getShort(given.contains(REPLICAS) ? REPLICAS : "offsets.topic.replication.factor");
+        int minIsr = given.contains(MIN_ISR) || replicas > 2 ? coordinator.shareCoordinatorStateTopicMinIsr() : 1;
+        return new QuorumCommand.NewTopic(
+                Topic.SHARE_GROUP_STATE_TOPIC_NAME,
+                partitions,
+                replicas,
+                List.of(),
+                Map.of(
+                        TopicConfig.CLEANUP_POLICY_CONFIG,
+                        TopicConfig.CLEANUP_POLICY_DELETE,
+                        TopicConfig.COMPRESSION_TYPE_CONFIG,
+                        "producer",
+                        TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
+                        String.valueOf(minIsr),
+                        TopicConfig.RETENTION_MS_CONFIG,
+                        "-1",
+                        TopicConfig.SEGMENT_BYTES_CONFIG,
+                        String.valueOf(coordinator.shareCoordinatorStateTopicSegmentBytes())));
+    }
+}

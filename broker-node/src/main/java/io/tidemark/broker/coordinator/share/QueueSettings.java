@@ -1,0 +1,44 @@
+package io.tidemark.broker.coordinator.share;
+
+import io.tidemark.broker.coordinator.group.ShareSettings;
+import io.tidemark.broker.core.share.ShareLimits;
+import java.util.Optional;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.coordinator.group.GroupConfig;
+import org.apache.kafka.coordinator.group.ShareGroupAutoOffsetResetStrategy;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+
+/**
+ * The configuration of one share group at one moment, with the broker's defaults filled in (Q6.1).
+ *
+ * @param committed true for read_committed
+ * @param letterTopic empty if the group has no dead letters
+ * @param copiesRecords true if a dead letter has the key, value and headers of its record
+ */
+record QueueSettings(
+        ShareLimits limits,
+        boolean committed,
+        ShareGroupAutoOffsetResetStrategy reset,
+        String letterTopic,
+        boolean copiesRecords) {
+    static QueueSettings of(Optional<GroupConfig> own, ShareSettings broker) {
+        ShareGroupConfig usual = broker.limits();
+        String letterTopic = broker.version() < ShareSettings.LATEST_VERSION
+                ? ""
+                : own.map(GroupConfig::errorsDLQTopicName).orElse("");
+        return new QueueSettings(
+                new ShareLimits(
+                        own.flatMap(GroupConfig::shareDeliveryCountLimit).orElse(usual.shareGroupDeliveryCountLimit()),
+                        own.flatMap(GroupConfig::sharePartitionMaxRecordLocks)
+                                .orElse(usual.shareGroupPartitionMaxRecordLocks()),
+                        own.flatMap(GroupConfig::shareRecordLockDurationMs)
+                                .orElse(usual.shareGroupRecordLockDurationMs()),
+                        own.flatMap(GroupConfig::shareRenewAcknowledgeEnable).orElse(true),
+                        !letterTopic.isEmpty(),
+                        broker.coordinator().shareCoordinatorWriteTimeoutMs()),
+                own.flatMap(GroupConfig::shareIsolationLevel).orElse(null) == IsolationLevel.READ_COMMITTED,
+                own.flatMap(GroupConfig::shareAutoOffsetReset).orElse(ShareGroupAutoOffsetResetStrategy.LATEST),
+                letterTopic,
+                own.map(GroupConfig::errorsDLQCopyRecordEnable).orElse(false));
+    }
+}

@@ -1,0 +1,116 @@
+package io.tidemark.broker.coordinator.share;
+
+import io.tidemark.broker.core.share.RecordState;
+import io.tidemark.broker.core.share.Run;
+import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.broker.core.share.SharedPartition;
+import io.tidemark.broker.storage.log.LogName;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * One share partition at one moment, for people and metrics (Q6.2, Q6.3).
+ *
+ * @param start negative until it is known and stored
+ * @param visibleEnd the group may read below this offset
+ * @param waiting the members that have got nothing and wait for a call
+ * @param holders the one with the oldest lock first
+ * @param lastWriteAgoMs -1 if this leader has not written the state
+ * @param problem the reason why the state or a dead letter cannot be read or written; null if there is none
+ */
+public record QueueView(
+        String group,
+        LogName log,
+        long start,
+        long end,
+        long visibleEnd,
+        long highWatermark,
+        int lockLimit,
+        int members,
+        int waiting,
+        List<Run> runs,
+        List<Holder> holders,
+        long expiredLocks,
+        long lastWriteAgoMs,
+        String problem) {
+    /** @param client empty if the member no longer fetches the partition */
+    public record Holder(
+            String member, String client, long records, long firstOffset, long heldForMs, long lockEndsInMs) {
+        private Holder plus(Holder later) {
+            return new Holder(
+                    member,
+                    client,
+                    records + later.records,
+                    firstOffset,
+                    Math.max(heldForMs, later.heldForMs),
+                    Math.min(lockEndsInMs, later.lockEndsInMs));
+        }
+    }
+
+    /** @param loaded null before the load */
+    static QueueView of(
+            SharePlace place, SharedPartition loaded, Map<String, Seat> seats, long lastWriteMs, String problem) {
+        QueueSettings settings = place.settings();
+        SharedPartition core =
+                loaded != null ? loaded : new SharedPartition(new ShareMemory(-1, List.of()), settings.limits());
+        long nowMs = place.loop().now().ms();
+        List<Run> runs = core.runs();
+        return new QueueView(
+                place.key().group(),
+                place.partition().name(),
+                core.hasStarted() ? core.start() : -1,
+                core.end(),
+                place.visibleEnd(settings),
+                place.partition().highWatermark(),
+                settings.limits().locks(),
+                seats.size(),
+                core.line().waiting(),
+                runs,
+                holders(runs, seats, nowMs),
+                core.expiredLocks(),
+                lastWriteMs == -1 ? -1 : nowMs - lastWriteMs,
+                problem);
+    }
+
+    private static List<Holder> holders(List<Run> runs, Map<String, Seat> seats, long nowMs) {
+        Map<String, Holder> holders = new LinkedHashMap<>();
+        for (Run run : runs) {
+            Run.Hold hold = run.hold();
+            if (hold != null) {
+                Seat seat = seats.get(hold.member());
+                holders.merge(
+                        hold.member(),
+                        new Holder(
+                                hold.member(),
+                                seat == null ? "" : seat.owner().client(),
+                                run.size(),
+                                run.first(),
+                                nowMs - hold.sinceMs(),
+                                hold.deadlineMs() - nowMs),
+                        Holder::plus);
+            }
+        }
+        return holders.values().stream()
+                .sorted(Comparator.comparingLong(Holder::heldForMs).reversed())
+                .toList();
+    }
+
+    public long count(Predicate<RecordState> states) {
+        return runs.stream()
+                .filter(run -> states.test(run.state()))
+                .mapToLong(Run::size)
+                .sum();
+    }
+
+    public long held() {
+        return count(RecordState.HELD::equals);
+    }
+
+    /** The offsets that could be handed out. */
+    public long available() {
+        return start < 0 ? 0 : count(RecordState.AVAILABLE::equals) + Math.max(0, visibleEnd - end);
+    }
+}

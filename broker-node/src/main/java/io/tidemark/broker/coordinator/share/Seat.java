@@ -1,0 +1,101 @@
+package io.tidemark.broker.coordinator.share;
+
+import io.tidemark.broker.core.share.Demand;
+import io.tidemark.broker.core.share.Run;
+import io.tidemark.broker.net.Allowance;
+import io.tidemark.broker.storage.log.FileSlice;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ErrorCode;
+import java.util.List;
+
+/**
+ * The place of one share session at one partition. A seat that has got nothing waits in the partition's line, and costs
+ * nothing until it is called.
+ */
+public final class Seat {
+    /** A share session. Its methods may be called on any thread. */
+    public interface Owner {
+        String group();
+
+        String member();
+
+        /** The client id and the address, for people. */
+        String client();
+
+        boolean isOver();
+
+        /** Q4.11: true if the session is over, and no other of its member has taken its place. */
+        boolean givesBack();
+
+        /**
+         * There may be records or an error for the seat. The partition serves nobody else until the owner has called
+         * {@link Queues#take} or {@link Queues#pass}, in a later task.
+         */
+        void called(Seat seat);
+    }
+
+    /** @param minBytes fewer new bytes at the end of the log are left there */
+    public record Order(Demand demand, int maxBytes, int minBytes, Allowance allowance) {}
+
+    /**
+     * The outcome of an order.
+     *
+     * @param slices the batches with the acquired records; the receiver releases them
+     * @param tooFewBytes the bytes that were left because of the order's minimum
+     */
+    public record Served(ErrorCode error, List<Run> ranges, List<FileSlice> slices, int tooFewBytes) {
+        static final Served NOTHING = refused(ErrorCode.NONE);
+
+        static Served refused(ErrorCode error) {
+            return new Served(error, List.of(), List.of(), 0);
+        }
+    }
+
+    private final Owner owner;
+    private final PartitionId partition;
+
+    /** True while the seat may get records. Written on the partition loop only. */
+    private volatile boolean admitted;
+
+    /** Used on the partition loop only. */
+    private boolean dismissed;
+
+    public Seat(Owner owner, PartitionId partition) {
+        this.owner = owner;
+        this.partition = partition;
+    }
+
+    Owner owner() {
+        return owner;
+    }
+
+    String member() {
+        return owner.member();
+    }
+
+    public PartitionId partition() {
+        return partition;
+    }
+
+    /** True once the partition's state is loaded, so that an empty answer means that there are no records. */
+    public boolean isAdmitted() {
+        return admitted;
+    }
+
+    void admit() {
+        admitted = true;
+    }
+
+    /** Q3.7: the share partition has ended. The next order gets an error, and the one after it loads the state again. */
+    void dismiss() {
+        admitted = false;
+        dismissed = true;
+        owner.called(this);
+    }
+
+    boolean takeDismissal() {
+        boolean was = dismissed;
+        dismissed = false;
+        return was;
+    }
+}

@@ -1,0 +1,27 @@
+package io.tidemark.broker.coordinator.share;
+
+import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.coordinator.group.ShareSettings;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.model.metadata.ClusterImage;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a broker that share groups need. All of them may be called on any thread.
+ *
+ * @param image returns the image that this broker has applied
+ */
+public record ShareContext(
+        int brokerId,
+        ShareSettings settings,
+        TopicSettings topicDefaults,
+        Supplier<ClusterImage> image,
+        Partitions partitions,
+        QuorumPort quorum,
+        SharePeers peers) {
+    /** Q2.8: says why this broker serves no share groups now; null if it does. */
+    public String refusal() {
+        return settings.refusal(image.get().level());
+    }
+}

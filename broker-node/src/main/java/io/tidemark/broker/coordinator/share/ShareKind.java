@@ -1,0 +1,77 @@
+package io.tidemark.broker.coordinator.share;
+
+import io.tidemark.broker.coordinator.state.CoordinatorKind;
+import java.util.OptionalInt;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
+import org.apache.kafka.coordinator.share.ShareCoordinator;
+import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
+import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.share.ShareCoordinatorService;
+import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
+import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorRuntimeMetrics;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.server.util.timer.SystemTimer;
+import org.apache.kafka.server.util.timer.SystemTimerReaper;
+
+/** Builds Kafka's share coordinator, and passes it records, elections and metadata. */
+record ShareKind(int brokerId, ShareCoordinatorConfig config) implements CoordinatorKind<ShareCoordinator> {
+    @Override
+    public String topic() {
+        return Topic.SHARE_GROUP_STATE_TOPIC_NAME;
+    }
+
+    @Override
+    public int loadBytes() {
+        return config.shareCoordinatorLoadBufferSize();
+    }
+
+    @Override
+    public ShareCoordinator start(CoordinatorLoader<CoordinatorRecord> loader, PartitionWriter writer, int partitions) {
+        Metrics metrics = new Metrics(Time.SYSTEM);
+        ShareCoordinator service = new ShareCoordinatorService.Builder(brokerId, config)
+                .withTime(Time.SYSTEM)
+                .withTimer(new SystemTimerReaper("share-coordinator-reaper", new SystemTimer("share-coordinator")))
+                .withLoader(loader)
+                .withWriter(writer)
+                .withCoordinatorRuntimeMetrics(new ShareCoordinatorRuntimeMetrics(metrics))
+                .withCoordinatorMetrics(new ShareCoordinatorMetrics(metrics))
+                .build();
+        service.startup(() -> partitions);
+        return service;
+    }
+
+    @Override
+    public CoordinatorKind.Replay replay(TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
+        ShareCoordinatorRecordSerde serde = new ShareCoordinatorRecordSerde();
+        return (record, producerId, producerEpoch) -> playback.replay(
+                record.offset(), producerId, producerEpoch, serde.deserialize(record.key(), record.value()));
+    }
+
+    @Override
+    public void elect(ShareCoordinator coordinator, int partition, int leaderEpoch) {
+        coordinator.onElection(partition, leaderEpoch);
+    }
+
+    @Override
+    public void resign(ShareCoordinator coordinator, int partition) {
+        coordinator.onResignation(partition, OptionalInt.empty());
+    }
+
+    @Override
+    public void tell(ShareCoordinator coordinator, MetadataDelta delta, MetadataImage image) {
+        coordinator.onMetadataUpdate(delta, image);
+    }
+
+    @Override
+    public void stop(ShareCoordinator coordinator) {
+        coordinator.shutdown();
+    }
+}

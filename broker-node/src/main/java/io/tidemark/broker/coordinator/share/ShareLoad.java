@@ -1,0 +1,137 @@
+package io.tidemark.broker.coordinator.share;
+
+import io.tidemark.broker.core.replica.OffsetQuery;
+import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.broker.storage.log.TimestampLookup;
+import io.tidemark.model.metadata.ErrorCode;
+import java.time.DateTimeException;
+import java.util.function.LongConsumer;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
+import org.apache.kafka.coordinator.group.ShareGroupAutoOffsetResetStrategy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One attempt to read the stored state of a share partition (Q3.7), and to find where a new group begins (Q4.14). */
+final class ShareLoad {
+    private static final Logger LOG = LoggerFactory.getLogger(ShareLoad.class);
+
+    /** Receives exactly one call, on the partition loop. */
+    interface Receiver {
+        /** @param start the offset at which the group begins if none is stored */
+        void loaded(int stateEpoch, ShareMemory stored, long start);
+
+        /** @param error of the coordinator; NONE if the log is not ready */
+        void notLoaded(Errors error, String problem);
+    }
+
+    private final SharePlace place;
+    private final Receiver receiver;
+    private int stateEpoch;
+    private ShareMemory stored;
+
+    ShareLoad(SharePlace place, Receiver receiver) {
+        this.place = place;
+        this.receiver = receiver;
+    }
+
+    void start() {
+        place.askCoordinator(place.key().read(place.epoch()), outcome -> {
+            if (outcome.succeeded()) {
+                read(((ReadShareGroupStateResponse) outcome.response())
+                        .data()
+                        .results()
+                        .get(0)
+                        .partitions()
+                        .get(0));
+            } else if (outcome.error() == Errors.INVALID_REQUEST) {
+                receiver.notLoaded(
+                        outcome.error(),
+                        "it has no offsets for this partition; if this lasts, stop its members and reset its offsets");
+            } else {
+                receiver.notLoaded(outcome.error(), place.trouble("read", outcome.error()));
+            }
+        });
+    }
+
+    private void read(ReadShareGroupStateResponseData.PartitionResult row) {
+        stateEpoch = row.stateEpoch();
+        stored = new ShareMemory(
+                row.startOffset(),
+                row.stateBatches().stream()
+                        .map(run -> new ShareMemory.Stored(
+                                run.firstOffset(), run.lastOffset(), run.deliveryState(), run.deliveryCount()))
+                        .toList());
+        if (stored.isNew()) {
+            chooseStart(place.settings().reset());
+        } else if (stored.isAheadOf(place.partition().replica().logEnd())) {
+            offset(OffsetQuery.Bound.LATEST, this::rewind);
+        } else {
+            receiver.loaded(stateEpoch, stored, stored.start());
+        }
+    }
+
+    private void chooseStart(ShareGroupAutoOffsetResetStrategy reset) {
+        LongConsumer begin = start -> receiver.loaded(stateEpoch, stored, start);
+        switch (reset.type()) {
+            case EARLIEST -> offset(OffsetQuery.Bound.EARLIEST, begin);
+            case LATEST -> offset(OffsetQuery.Bound.LATEST, begin);
+            default ->
+                offset(
+                        OffsetQuery.Bound.LATEST,
+                        end -> place.partition()
+                                .reads()
+                                .lookUp(
+                                        timestampOf(reset),
+                                        end,
+                                        (found, error) -> found(
+                                                error,
+                                                found.map(TimestampLookup.Found::offset)
+                                                        .orElse(end),
+                                                begin)));
+        }
+    }
+
+    private static long timestampOf(ShareGroupAutoOffsetResetStrategy byDuration) {
+        try {
+            return Math.max(0, byDuration.timestamp());
+        } catch (ArithmeticException | DateTimeException e) {
+            return 0; // The duration is longer than Java can count.
+        }
+    }
+
+    /** Q4.16. A log that may still give way to a longer one says nothing about the state (B26). */
+    private void rewind(long end) {
+        if (place.partition().replica().mayGiveWay()) {
+            receiver.notLoaded(Errors.NONE, "it is ahead of this log, and a longer log may still take over");
+            return;
+        }
+        long start = Math.min(stored.start(), end);
+        LOG.warn(
+                "[{}] a share group is ahead of the log, and goes back to offset {}",
+                place.partition().name(),
+                start);
+        place.askCoordinator(place.key().initialize(stateEpoch, start), outcome -> {
+            if (outcome.succeeded()) {
+                start();
+            } else {
+                receiver.notLoaded(outcome.error(), place.trouble("written", outcome.error()));
+            }
+        });
+    }
+
+    private void offset(OffsetQuery.Bound bound, LongConsumer then) {
+        OffsetQuery query =
+                new OffsetQuery(place.epoch(), bound, true, place.settings().committed());
+        place.partition().reads().offset(query, answer -> found(answer.error(), answer.offset(), then));
+    }
+
+    private void found(ErrorCode error, long offset, LongConsumer then) {
+        if (error == ErrorCode.NONE) {
+            then.accept(offset);
+        } else {
+            receiver.notLoaded(Errors.NONE, "the log cannot say yet where it begins to read (" + error + ")");
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.tidemark.broker.coordinator.share;
+
+import io.tidemark.broker.coordinator.group.GroupConfigs;
+import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.ReadSink;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.log.FileSlice;
+import io.tidemark.model.metadata.ErrorCode;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+
+/** One group's access to one partition in one leader epoch, and to its stored state. Used on the partition loop only. */
+record SharePlace(
+        ShareContext context,
+        ShareStates states,
+        GroupConfigs configs,
+        PartitionLoop loop,
+        PartitionHost partition,
+        int epoch,
+        StateKey key) {
+    /** Q4.15. */
+    QueueSettings settings() {
+        return QueueSettings.of(configs.of(key.group()), context.settings());
+    }
+
+    /** Q5.6: the group reads below this offset. */
+    long visibleEnd(QueueSettings settings) {
+        return settings.committed()
+                ? partition.stableOffset()
+                : partition.replica().highWatermark();
+    }
+
+    void askCoordinator(AbstractRequest request, Consumer<PeerOutcome> then) {
+        states.ask(loop, SharePeers.Lane.STATE, key, request, then);
+    }
+
+    /** Returns a message about a request to the coordinator that has failed. */
+    String trouble(String verb, Errors error) {
+        return "its state cannot be " + verb + " (" + error + "); check the leader and the ISR of "
+                + states.placeOf(key);
+    }
+
+    /** The outcome of {@link #read}. The receiver releases the slice, which is null if nothing was read. */
+    record Chunk(ErrorCode error, FileSlice slice, boolean more, List<AbortedTransaction> aborted) {}
+
+    /** Reads as a consumer does, and at least one batch. */
+    void read(long offset, int maxBytes, boolean committed, Consumer<Chunk> then) {
+        partition.reads().read(new Fetch.OfConsumer(epoch, offset, -1, committed), maxBytes, true, new ChunkSink(then));
+    }
+
+    private record ChunkSink(Consumer<Chunk> then) implements ReadSink {
+        @Override
+        public boolean sendsAll() {
+            return false;
+        }
+
+        @Override
+        public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
+            readCommitted(slice, more, highWatermark, stableOffset, logStart, List.of());
+        }
+
+        @Override
+        public void readCommitted(
+                FileSlice slice,
+                boolean more,
+                long highWatermark,
+                long stableOffset,
+                long logStart,
+                List<AbortedTransaction> aborted) {
+            then.accept(new Chunk(ErrorCode.NONE, slice, more, aborted));
+        }
+
+        @Override
+        public void diverges(int otherEpoch, long endOffset, long highWatermark, long logStart) {
+            throw new IllegalStateException("a share group names no epoch from which it could diverge");
+        }
+
+        @Override
+        public void refused(ErrorCode error, long highWatermark, long logStart) {
+            then.accept(new Chunk(error, null, false, List.of()));
+        }
+    }
+}

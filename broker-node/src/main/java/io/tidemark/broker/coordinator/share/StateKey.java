@@ -1,0 +1,119 @@
+package io.tidemark.broker.coordinator.share;
+
+import io.tidemark.broker.core.share.ShareEffect;
+import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.TopicState;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.DeleteShareGroupStateRequest;
+import org.apache.kafka.common.requests.InitializeShareGroupStateRequest;
+import org.apache.kafka.common.requests.ReadShareGroupStateRequest;
+import org.apache.kafka.common.requests.ReadShareGroupStateSummaryRequest;
+import org.apache.kafka.common.requests.WriteShareGroupStateRequest;
+import org.apache.kafka.server.share.SharePartitionKey;
+
+/**
+ * Names the state of one share partition, and builds the requests about it.
+ *
+ * @param hash chooses the partition of {@code __share_group_state}, as in Kafka
+ */
+record StateKey(String group, Uuid topic, int partition, int hash) {
+    static StateKey of(String group, Uuid topic, int partition) {
+        return new StateKey(
+                group,
+                topic,
+                partition,
+                SharePartitionKey.asCoordinatorKey(group, topic, partition).hashCode());
+    }
+
+    static StateKey of(String group, PartitionId id) {
+        return of(group, new Uuid(id.topicId().high(), id.topicId().low()), id.partition());
+    }
+
+    boolean isIn(ClusterImage image) {
+        TopicState known = image.topic(new TopicId(topic.getMostSignificantBits(), topic.getLeastSignificantBits()));
+        return known != null && known.partition(partition) != null;
+    }
+
+    AbstractRequest initialize(int stateEpoch, long start) {
+        InitializeShareGroupStateRequestData.PartitionData row =
+                new InitializeShareGroupStateRequestData.PartitionData()
+                        .setPartition(partition)
+                        .setStateEpoch(stateEpoch)
+                        .setStartOffset(start);
+        InitializeShareGroupStateRequestData request = new InitializeShareGroupStateRequestData().setGroupId(group);
+        request.topics()
+                .add(new InitializeShareGroupStateRequestData.InitializeStateData()
+                        .setTopicId(topic)
+                        .setPartitions(List.of(row)));
+        return new InitializeShareGroupStateRequest.Builder(request).build();
+    }
+
+    AbstractRequest read(int leaderEpoch) {
+        ReadShareGroupStateRequestData.PartitionData row = new ReadShareGroupStateRequestData.PartitionData()
+                .setPartition(partition)
+                .setLeaderEpoch(leaderEpoch);
+        ReadShareGroupStateRequestData request = new ReadShareGroupStateRequestData().setGroupId(group);
+        request.topics()
+                .add(new ReadShareGroupStateRequestData.ReadStateData()
+                        .setTopicId(topic)
+                        .setPartitions(List.of(row)));
+        return new ReadShareGroupStateRequest.Builder(request).build();
+    }
+
+    AbstractRequest summary() {
+        ReadShareGroupStateSummaryRequestData.PartitionData row =
+                new ReadShareGroupStateSummaryRequestData.PartitionData().setPartition(partition);
+        ReadShareGroupStateSummaryRequestData request = new ReadShareGroupStateSummaryRequestData().setGroupId(group);
+        request.topics()
+                .add(new ReadShareGroupStateSummaryRequestData.ReadStateSummaryData()
+                        .setTopicId(topic)
+                        .setPartitions(List.of(row)));
+        return new ReadShareGroupStateSummaryRequest.Builder(request).build();
+    }
+
+    AbstractRequest delete() {
+        DeleteShareGroupStateRequestData.PartitionData row =
+                new DeleteShareGroupStateRequestData.PartitionData().setPartition(partition);
+        DeleteShareGroupStateRequestData request = new DeleteShareGroupStateRequestData().setGroupId(group);
+        request.topics()
+                .add(new DeleteShareGroupStateRequestData.DeleteStateData()
+                        .setTopicId(topic)
+                        .setPartitions(List.of(row)));
+        return new DeleteShareGroupStateRequest.Builder(request).build();
+    }
+
+    AbstractRequest write(int leaderEpoch, int stateEpoch, ShareEffect.Write write) {
+        WriteShareGroupStateRequestData.PartitionData row = new WriteShareGroupStateRequestData.PartitionData()
+                .setPartition(partition)
+                .setLeaderEpoch(leaderEpoch)
+                .setStateEpoch(stateEpoch)
+                .setStartOffset(write.memory().start())
+                .setDeliveryCompleteCount((int) Math.min(Integer.MAX_VALUE, write.done()))
+                .setStateBatches(
+                        write.memory().runs().stream().map(StateKey::batch).toList());
+        WriteShareGroupStateRequestData request = new WriteShareGroupStateRequestData().setGroupId(group);
+        request.topics()
+                .add(new WriteShareGroupStateRequestData.WriteStateData()
+                        .setTopicId(topic)
+                        .setPartitions(List.of(row)));
+        return new WriteShareGroupStateRequest.Builder(request).build();
+    }
+
+    private static WriteShareGroupStateRequestData.StateBatch batch(ShareMemory.Stored run) {
+        return new WriteShareGroupStateRequestData.StateBatch()
+                .setFirstOffset(run.first())
+                .setLastOffset(run.last())
+                .setDeliveryState(run.state())
+                .setDeliveryCount((short) run.deliveries());
+    }
+}

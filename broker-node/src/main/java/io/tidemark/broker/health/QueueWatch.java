@@ -1,0 +1,36 @@
+package io.tidemark.broker.health;
+
+import io.tidemark.broker.coordinator.share.QueueView;
+import io.tidemark.broker.coordinator.share.Queues;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.model.PartitionId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Asks the share partitions of this broker for their state (Q6.3). */
+public record QueueWatch(Queues queues) {
+    private static final int MOST_WARNINGS = 5;
+
+    /** Returns one explanation for each group that fetches the partition. Blocks; must not be called on a loop. */
+    List<QueueExplanation> of(PartitionId id, long patienceMs) {
+        return OnLoops.ask(
+                        List.of(queues.context().partitions().loopOf(id)),
+                        loop -> queues.views(loop, id::equals),
+                        patienceMs)
+                .get(0)
+                .stream()
+                .sorted(Comparator.comparing(QueueView::group))
+                .map(QueueExplanation::new)
+                .toList();
+    }
+
+    /** Returns the warnings about the share partitions of a loop. Called on that loop only. */
+    public Stream<String> warnings(PartitionLoop loop) {
+        return queues.views(loop, any -> true).stream()
+                .filter(view -> view.problem() != null)
+                .limit(MOST_WARNINGS)
+                .map(view -> view.log() + ": " + new QueueExplanation(view).headline());
+    }
+}

@@ -1,0 +1,72 @@
+package io.tidemark.broker.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.metrics.JmxReporter;
+import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
+import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("cluster")
+class ClientTelemetryTest {
+    private static final Map<String, String> PUSHED = new ConcurrentHashMap<>();
+
+    /** Keeps the last push of each client id. */
+    public static final class Exporter extends JmxReporter implements ClientTelemetryExporterProvider {
+        @Override
+        public ClientTelemetryExporter clientTelemetryExporter() {
+            return (context, payload) -> PUSHED.put(
+                    context.authorizableRequestContext().clientId(),
+                    UTF_8.decode(payload.data()).toString());
+        }
+    }
+
+    @Test
+    void matchingClientsPushTheSubscribedMetricsToTheExporter(@TempDir Path root) throws Exception {
+        String reporters = "no.such.Reporter, " + JmxReporter.class.getName() + "," + Exporter.class.getName();
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of("metric.reporters", reporters));
+                Admin admin = GroupClients.admin(cluster)) {
+            QueueClients clients = new QueueClients(admin, Map.of("bootstrap.servers", cluster.bootstrap()));
+            ConfigResource.Type type = ConfigResource.Type.CLIENT_METRICS;
+            clients.set(type, "watch", "metrics", "org.apache.kafka.producer.record.");
+            clients.set(type, "watch", "match", "client_software_name=apache-kafka-java,client_id=watched");
+            clients.set(type, "watch", "interval.ms", "100");
+            assertThatThrownBy(() -> clients.set(type, "watch", "match", "client_id=("))
+                    .hasCauseInstanceOf(InvalidConfigurationException.class);
+            cluster.stop(1);
+            cluster.start(1);
+
+            ConfigResource watch = new ConfigResource(type, "watch");
+            assertThat(admin.listConfigResources().all().get()).contains(watch);
+            assertThat(admin.describeConfigs(List.of(watch))
+                            .all()
+                            .get()
+                            .get(watch)
+                            .get("interval.ms")
+                            .value())
+                    .isEqualTo("100");
+            try (KafkaProducer<String, String> other = clients.producer(Map.of("client.id", "other"));
+                    KafkaProducer<String, String> watched = clients.producer(Map.of("client.id", "watched"))) {
+                assertThat(other.clientInstanceId(BrokerCluster.PATIENCE))
+                        .isNotEqualTo(watched.clientInstanceId(BrokerCluster.PATIENCE));
+                await().untilAsserted(() -> assertThat(PUSHED).containsOnlyKeys("watched"));
+            }
+            assertThat(PUSHED.get("watched"))
+                    .contains("producer.record.send.total")
+                    .doesNotContain("producer.connection");
+        }
+    }
+}
