@@ -36,6 +36,11 @@
 #   tx-load     throughput with a commit every 100 ms, beside that without transactions
 #   tx-read     read_committed beside read_uncommitted, also with 10 % of the transactions aborted
 #   tx-coordinator  kill -9 of a transaction coordinator: longest time in which a producer commits nothing
+#   queue       one member of a share group: records a second, CPU of the brokers, and commitSync of one record
+#   queue-crowd   32 members that need 5 ms for a record, on 2 partitions
+#   queue-held  one member stands still with one record: what another gets meanwhile, and when it gets that one
+#   queue-kill  kill -9 of a member, and of a partition's leader: the time until records come again
+#   queue-first   kill -9 of the leader and the member of a new group that holds 100 records: how many come again
 #   tls         throughput with 1000 B and one consumer, over SASL_SSL. This and the next five works run on clusters with
 #               mutual TLS between all nodes: TLS 1.3, AES-128-GCM, keys on P-256; clients log in with PLAIN
 #   tls-latency   latency over SASL_SSL
@@ -71,6 +76,7 @@ source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 WORKS=(start throughput latency consume memory kill pause term controller partitions idle
   large large-stop connections restart storage
   slow sync compressed wide roll tx-latency tx-producers tx-load tx-read tx-coordinator
+  queue queue-crowd queue-held queue-kill queue-first
   tls tls-latency tls-logins tls-jdk acls quotas calm tls-calm bare)
 # Below the range from which the system takes ports for outgoing connections.
 TIDEMARK_PORT=26092
@@ -480,6 +486,7 @@ for ((round = 1; round <= rounds; round++)); do
   for target in "${targets[@]}"; do
     session "$round" "$target" tx-latency tx-producers tx-load tx-read
     session "$round" "$target" tx-coordinator
+    session "$round" "$target" queue queue-crowd queue-held queue-kill queue-first
   done
   for target in "${targets[@]}"; do
     lines=$(wc -l <"$figures")

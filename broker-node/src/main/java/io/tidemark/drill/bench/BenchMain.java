@@ -187,6 +187,25 @@ public final class BenchMain implements Callable<Integer> {
             case "quotas" -> secured().quotas(figures);
             case "bare" -> bare();
             case "self-check" -> selfCheck();
+            default -> runQueue(work);
+        }
+    }
+
+    private void runQueue(String work) {
+        QueueWork calm = new QueueWork(bootstrap, servers, seconds, figures);
+        QueueFaults faults = new QueueFaults(bootstrap, servers, figures);
+        switch (work) {
+            case "queue" -> {
+                calm.speed(bytes(measuredGb) / 400);
+                calm.commits();
+            }
+            case "queue-crowd" -> calm.crowd();
+            case "queue-held" -> calm.held();
+            case "queue-kill" -> {
+                faults.memberKilled();
+                faults.leaderKilled();
+            }
+            case "queue-first" -> faults.firstRecords();
             default -> throw new DrillException("unknown work");
         }
     }

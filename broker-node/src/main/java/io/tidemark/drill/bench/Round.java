@@ -19,6 +19,8 @@ final class Round {
             "slow",
             "roll",
             "tx-coordinator",
+            "queue-kill",
+            "queue-first",
             "large-stop",
             "self-check",
             "calm",

@@ -111,9 +111,12 @@ final class Topics implements AutoCloseable {
     }
 
     void configure(String topic, String key, String value) {
+        configure(new ConfigResource(ConfigResource.Type.TOPIC, topic), key, value);
+    }
+
+    void configure(ConfigResource resource, String key, String value) {
         get(admin.incrementalAlterConfigs(Map.of(
-                        new ConfigResource(ConfigResource.Type.TOPIC, topic),
-                        List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET))))
+                        resource, List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET))))
                 .all());
     }
 
