@@ -2,10 +2,11 @@
 # Runs Kafka's own integration tests, from its Maven test jars, against Tidemark: its @ClusterTest classes, and some
 # that extend IntegrationTestHarness.
 #
-# usage: scripts/dev/conformance.sh [--target tidemark|kafka] [--only CLASS]... [--ci | --store] [--keep DIR]
+# usage: scripts/dev/conformance.sh [--target tidemark|kafka] [--only CLASS]... [--test PATTERN] [--ci | --store] [--keep DIR]
 #
 #   --target kafka    against Kafka itself, under the same runner: the yardstick
 #   --only CLASS      only this class, by its full or its simple name; may be given more than once
+#   --test PATTERN    only the methods whose names contain this regular expression; not with --ci or --store
 #   --ci              only the classes of conformance/ci.txt; a failed class runs again only if .ci/unsteady.txt names it
 #   --store           puts the outcome into conformance/kafka-4.3.1.txt (target kafka), or conformance/tidemark.txt and
 #                     docs/internals/kafka-tests.md (target tidemark); lines of classes that were not run stay
@@ -31,18 +32,21 @@ target=tidemark
 mode=show
 keep=$ROOT/target/conformance
 only=()
+methods=.
 
 while [[ $# -gt 0 ]]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
     --target) [[ ${2:-} == tidemark || ${2:-} == kafka ]] || die "--target is tidemark or kafka"; target=$2; shift 2 ;;
     --only) [[ $# -ge 2 ]] || die "$1 needs a value"; only+=("$2"); shift 2 ;;
+    --test) [[ $# -ge 2 ]] || die "$1 needs a value"; methods=$2; shift 2 ;;
     --keep) [[ $# -ge 2 ]] || die "$1 needs a value"; keep=$2; shift 2 ;;
     --ci) mode=ci; shift ;;
     --store) mode=store; shift ;;
     *) die "unknown argument $1 (--help explains)" ;;
   esac
 done
+[[ $methods == . || $mode == show ]] || die "--test runs a part of a class, so it goes with neither --ci nor --store"
 
 # Downloads the jars if they are missing or the pom has changed.
 fetch() {
@@ -80,28 +84,42 @@ selected() {
 
 JVM_OPTIONS=(-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dlog4j2.configurationFile=$HERE/log4j2.xml")
 
-run_class() {
-  local class=$1 status=0 nodes='' plug_ins=''
+# run_lane CLASS LANE LANES: runs one share of the methods of a class.
+run_lane() {
+  local class=$1 status=0 nodes='' plug_ins='' socket=$work/socket$2
   local log=$keep/$target/${class##*.}
-  : >"$results.part"
+  [[ $3 -eq 1 ]] || log=$log-$2
   if [[ $target == tidemark ]]; then
-    # The brokers of this class name one of its nested classes as their principal.builder.class.
-    [[ $class != *.GroupAuthorizerIntegrationTest ]] || plug_ins=:$TESTS
+    # The brokers of these classes load a class of the tests: a principal builder, an exporter or an assignor.
+    [[ ! $class =~ \.(GroupAuthorizerIntegration|ClientTelemetry|ShareConsumerRackAware)Test$ ]] || plug_ins=:$TESTS
     "$JAVA" "${JVM_OPTIONS[@]}" "-Djava.io.tmpdir=$work/tmp" -cp "$work/nodes:$CLASS_PATH$plug_ins" \
-      io.tidemark.conformance.NodesMain "$work/socket" >"$log-nodes.log" 2>&1 &
+      io.tidemark.conformance.NodesMain "$socket" >"$log-nodes.log" 2>&1 &
     nodes=$!
   fi
   timeout -k 10 "$CLASS_LIMIT_S" "$JAVA" "${JVM_OPTIONS[@]}" "-Dconformance.exclusions=$HERE/exclusions.txt" \
-    "-Dconformance.nodes=$work/socket" "-Djava.io.tmpdir=$work/tmp" -cp "$work/tests:$TESTS" \
-    io.tidemark.conformance.RunTests "$class" "$results.part" "$TEST_LIMIT_S" >"$log.log" 2>&1 || status=$?
+    "-Dconformance.nodes=$socket" "-Djava.io.tmpdir=$work/tmp" -cp "$work/tests:$TESTS" \
+    io.tidemark.conformance.RunTests "$class" "$results.part" "$TEST_LIMIT_S" "$methods" "$2" "$3" \
+    >"$log.log" 2>&1 || status=$?
   if [[ -n $nodes ]]; then
     kill -KILL "$nodes" 2>/dev/null || true
     wait "$nodes" 2>/dev/null || true
-    rm -f "$work/socket"
+    rm -f "$socket"
   fi
   if [[ $status -ne 0 ]]; then
     printf 'fail\t%s.* -\t0\tthe run of the class ended with status %s\n' "$class" "$status" >>"$results.part"
-  elif [[ ! -s $results.part ]]; then
+  fi
+}
+
+run_class() {
+  local class=$1 lanes=1 lane
+  # These tests mostly wait, for heartbeats and for locks, and would take half an hour one after the other.
+  [[ $class != *.ShareConsumerTest && $class != *.ShareFetchAcknowledgeRequestTest ]] || lanes=5
+  : >"$results.part"
+  for ((lane = 0; lane < lanes; lane++)); do
+    run_lane "$class" "$lane" "$lanes" &
+  done
+  wait
+  if [[ ! -s $results.part ]]; then
     printf 'fail\t%s.* -\t0\tno test of the class was found\n' "$class" >>"$results.part"
   fi
   cat "$results.part" >>"$results"

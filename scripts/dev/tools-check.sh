@@ -158,6 +158,16 @@ row works '"name":"records_consumed"|records_consumed' "read and verify with a g
 row works 'Avg latency' "end-to-end latency" e2e-latency "${server[@]}" --topic "$topic" --num-records 20 --producer-acks all --record-size 50
 row works "$group" "list groups of all kinds" groups "${server[@]}" --list
 row works 'GROUP' "list streams groups" streams-groups "${server[@]}" --list --state
+for queue in "$group-queue" "$group-queue-perf"; do
+  row works "$topic" "let share group ${queue#"$group"-} begin at the start" share-groups "${server[@]}" --reset-offsets --group "$queue" --topic "$topic" --to-earliest --execute
+done
+row works 'Processed a total of 100 messages' "read with a share group" console-share-consumer "${server[@]}" --topic "$topic" --group "$group-queue" --max-messages 100 --timeout-ms 30000
+row works 'nMsg.sec' "measure a share consumer" share-consumer-perf-test "${server[@]}" --topic "$topic" --group "$group-queue-perf" --num-records 500 --timeout 30000
+row works 'offsets_acknowledged' "read and verify with a share group" verifiable-share-consumer "${server[@]}" --topic "$topic" --group-id "$group-queue-verify" --offset-reset-strategy earliest --acknowledgement-mode sync --max-messages 100
+row works "$topic" "describe a share group's offsets" share-groups "${server[@]}" --describe --group "$group-queue"
+row works 'successful' "delete a share group" share-groups "${server[@]}" --delete --group "$group-queue"
+row works 'Altered' "subscribe to clients' metrics" client-metrics "${server[@]}" --alter --name "$group" --metrics org.apache.kafka.producer. --interval 60000
+row works 'Deleted' "delete a subscription" client-metrics "${server[@]}" --delete --name "$group"
 row works "$group" "list consumer groups" consumer-groups "${server[@]}" --list
 row works "$topic" "describe a group's offsets" consumer-groups "${server[@]}" --describe --group "$group"
 row works "Empty|Stable" "describe a group's state" consumer-groups "${server[@]}" --describe --group "$group" --state

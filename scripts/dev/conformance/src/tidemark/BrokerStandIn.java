@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import kafka.network.SocketServer;
 import kafka.server.KafkaBroker;
 import kafka.server.KafkaConfig;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.metadata.LeaderAndIsr;
@@ -115,6 +116,10 @@ final class BrokerStandIn {
                                 partition.isr(),
                                 LeaderRecoveryState.RECOVERED,
                                 partition.partitionEpoch()));
+            case "getAliveBrokerNodes" ->
+                seen.active().stream()
+                        .map(alive -> new Node(alive, "localhost", cluster.ports().get(alive)))
+                        .toList();
             case "hasAliveBroker" -> seen.active().contains((Integer) arguments[0]);
             case "isBrokerFenced" -> seen.fenced().contains((Integer) arguments[0]);
             default -> object("MetadataCache", method, proxy, arguments);

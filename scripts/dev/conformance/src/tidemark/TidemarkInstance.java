@@ -90,6 +90,9 @@ public final class TidemarkInstance implements ClusterInstance {
         } else if (config.features().getOrDefault(Feature.STREAMS_VERSION, (short) 1) == 0) {
             properties.put("group.coordinator.rebalance.protocols", "classic,consumer");
         }
+        if (config.features().getOrDefault(Feature.SHARE_VERSION, (short) 1) == 0) {
+            properties.put("share.version", "0");
+        }
         Short transactionVersion = config.features().get(Feature.TRANSACTION_VERSION);
         if (transactionVersion != null) {
             properties.put("transaction.version", transactionVersion.toString());

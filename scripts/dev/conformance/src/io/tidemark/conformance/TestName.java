@@ -8,8 +8,8 @@ import kafka.server.QuorumTestHarness;
 
 /**
  * What the lists call one run of a test: {@code org.example.FooTest.method} and {@code isolated} or {@code combined},
- * the layout of Kafka's nodes that the test asked for. Runs of the same method and layout that differ in their cluster
- * are told apart by a number from the second on.
+ * the layout of Kafka's nodes that the test asked for, or {@code embedded} for Kafka Streams. Runs of the same method
+ * and layout that differ in their cluster are told apart by a number from the second on.
  */
 record TestName(String className, String method, String layout) {
     private static final Pattern LAYOUT = Pattern.compile("\\bType=Raft-(Isolated|Combined)\\b");
@@ -20,6 +20,9 @@ record TestName(String className, String method, String layout) {
         if (QuorumTestHarness.class.isAssignableFrom(testClass)) {
             // The harness of Kafka's older tests has only this layout.
             return Optional.of(new TestName(className, method, "isolated"));
+        }
+        if (className.startsWith("org.apache.kafka.streams.")) {
+            return Optional.of(new TestName(className, method, "embedded"));
         }
         Matcher found = LAYOUT.matcher(displayName);
         return found.find()
