@@ -49,7 +49,8 @@ final class GroupSeek extends ClientCommand {
         Optional<Group> group = topics.isEmpty() ? Optional.of(Group.named(cluster, name)) : Group.find(cluster, name);
         boolean ofShareGroup = group.map(Group::isShareGroup).orElse(share);
         if (share && !ofShareGroup) {
-            throw new Failure("the group " + name + " exists, and is no share group; choose another name");
+            throw new Failure(
+                    "the group " + name + " exists, and is no share group; delete it, or choose another name");
         }
         group.ifPresent(Group::requireNoMembers);
         Collection<String> chosen = topics.isEmpty() ? group.orElseThrow().topics() : topics;
@@ -84,6 +85,6 @@ final class GroupSeek extends ClientCommand {
         print(
                 Table.object("group", name, "offsets", table.rows()),
                 List.of("set " + Text.count(offsets.size(), "offset") + " of "
-                        + (group.isPresent() ? "" : "the new group ") + name));
+                        + (group.isPresent() ? "" : "the new " + (share ? "share group " : "group ")) + name));
     }
 }

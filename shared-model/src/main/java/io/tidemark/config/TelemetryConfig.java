@@ -1,14 +1,16 @@
 package io.tidemark.config;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
  * The settings for the metrics that clients push to a broker.
  *
  * @param reporters the names of classes
+ * @param keys all properties of the broker, since a reporter has keys of its own
  */
-public record TelemetryConfig(List<String> reporters, int maxBytes) {
+public record TelemetryConfig(List<String> reporters, int maxBytes, Map<String, String> keys) {
     static TelemetryConfig read(ConfigReader reader) {
         return new TelemetryConfig(
                 Stream.of(reader.text("metric.reporters").split(","))
@@ -16,6 +18,13 @@ public record TelemetryConfig(List<String> reporters, int maxBytes) {
                         .filter(name -> !name.isEmpty())
                         .distinct()
                         .toList(),
-                reader.integer("telemetry.max.bytes"));
+                reader.integer("telemetry.max.bytes"),
+                Map.copyOf(reader.all()));
+    }
+
+    /** Leaves out the keys, which may hold secrets. */
+    @Override
+    public String toString() {
+        return "TelemetryConfig" + reporters;
     }
 }

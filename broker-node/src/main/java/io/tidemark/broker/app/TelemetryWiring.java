@@ -55,7 +55,7 @@ final class TelemetryWiring implements Part {
     private MetricsReporter open(Class<?> type, BrokerContext broker) {
         MetricsReporter reporter = Utils.newInstance(type.asSubclass(MetricsReporter.class));
         reporters.add(reporter);
-        reporter.configure(broker.config().security().values());
+        reporter.configure(broker.config().telemetry().keys());
         reporter.contextChange(new KafkaMetricsContext(
                 "kafka.server",
                 Map.of("kafka.cluster.id", broker.node().clusterId(), "kafka.node.id", String.valueOf(broker.id()))));

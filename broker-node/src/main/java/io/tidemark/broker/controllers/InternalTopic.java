@@ -40,6 +40,9 @@ public final class InternalTopic {
 
     /** Starts the creation unless one is under way. The new topic appears in the cluster image. Does not block. */
     public void create(ClusterImage image) {
+        if (image.brokers().isEmpty()) {
+            return; // This broker has no metadata yet, so the topic may exist.
+        }
         if (underWay.get() || !attempts.tryAcquire() || !underWay.compareAndSet(false, true)) {
             return;
         }

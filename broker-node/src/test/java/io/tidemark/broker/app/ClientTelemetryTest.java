@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -27,6 +28,11 @@ class ClientTelemetryTest {
     /** Keeps the last push of each client id. */
     public static final class Exporter extends JmxReporter implements ClientTelemetryExporterProvider {
         @Override
+        public void configure(Map<String, ?> keys) {
+            Objects.requireNonNull(keys.get("exporter.endpoint"));
+        }
+
+        @Override
         public ClientTelemetryExporter clientTelemetryExporter() {
             return (context, payload) -> PUSHED.put(
                     context.authorizableRequestContext().clientId(),
@@ -37,7 +43,8 @@ class ClientTelemetryTest {
     @Test
     void matchingClientsPushTheSubscribedMetricsToTheExporter(@TempDir Path root) throws Exception {
         String reporters = "no.such.Reporter, " + JmxReporter.class.getName() + "," + Exporter.class.getName();
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of("metric.reporters", reporters));
+        try (BrokerCluster cluster = new BrokerCluster(
+                        root, 1, 1, Map.of("metric.reporters", reporters, "exporter.endpoint", "somewhere"));
                 Admin admin = GroupClients.admin(cluster)) {
             QueueClients clients = new QueueClients(admin, Map.of("bootstrap.servers", cluster.bootstrap()));
             ConfigResource.Type type = ConfigResource.Type.CLIENT_METRICS;
