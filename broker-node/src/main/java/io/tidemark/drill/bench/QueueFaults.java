@@ -3,13 +3,10 @@ package io.tidemark.drill.bench;
 import io.tidemark.drill.AckLedger;
 import io.tidemark.drill.PartitionView;
 import io.tidemark.drill.PartitionWatch;
+import io.tidemark.drill.QueueTopic;
 import io.tidemark.drill.Servers;
 import io.tidemark.drill.SteadyWriter;
-import io.tidemark.drill.Waiting;
-import java.time.Duration;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
 
@@ -19,25 +16,22 @@ record QueueFaults(String bootstrap, Servers servers, Figures figures) {
     private static final int PER_SECOND = 1_000;
 
     void memberKilled() {
-        BenchQueue queue = BenchQueue.filled(bootstrap, "queue-member", 1, 0);
+        QueueTopic queue = QueueWork.filled(bootstrap, "queue-member", 1, 0);
         try (KafkaShareConsumer<byte[], byte[]> other = queue.member(Map.of())) {
             long killed;
             try (QueueHolder holder = new QueueHolder(queue)) {
                 queue.write(1, HELD);
                 holder.awaitHolding(HELD);
-                Waiting.until(
-                        "a second member",
-                        BenchQueue.LIMIT_S,
-                        () -> other.poll(BenchQueue.POLL).isEmpty() && BenchQueue.isFetching(other));
+                QueueTopic.awaitFetching(other);
                 killed = System.nanoTime();
             }
-            BenchQueue.next(other::poll);
-            figures.add(Figure.QUEUE_MEMBER_GAP, BenchQueue.msSince(killed));
+            QueueTopic.next(other::poll);
+            figures.add(Figure.QUEUE_MEMBER_GAP, QueueTopic.msSince(killed));
         }
     }
 
     void leaderKilled() {
-        BenchQueue queue = BenchQueue.filled(bootstrap, "queue-leader", 1, 0);
+        QueueTopic queue = QueueWork.filled(bootstrap, "queue-leader", 1, 0);
         TopicPartition partition = new TopicPartition(queue.name(), 0);
         SteadyWriter writer =
                 new SteadyWriter(partition, new AckLedger(), PER_SECOND, SteadyWriter.impatient(bootstrap));
@@ -59,15 +53,15 @@ record QueueFaults(String bootstrap, Servers servers, Figures figures) {
         int read = 0;
         while (read < records) {
             long began = System.nanoTime();
-            read += BenchQueue.next(member::poll).count();
-            longest = Math.max(longest, BenchQueue.msSince(began));
+            read += QueueTopic.next(member::poll).count();
+            longest = Math.max(longest, QueueTopic.msSince(began));
         }
         return longest;
     }
 
     /** Q4.14: a group with default settings loses its leader and its member before its first acknowledgement. */
     void firstRecords() {
-        BenchQueue queue = new BenchQueue(bootstrap, "queue-first");
+        QueueTopic queue = new QueueTopic(bootstrap, "queue-first");
         try (Topics topics = new Topics(bootstrap)) {
             topics.createReplicated(queue.name(), 1);
         }
@@ -79,28 +73,15 @@ record QueueFaults(String bootstrap, Servers servers, Figures figures) {
                 servers.signal(leader, "KILL");
                 servers.awaitGone(leader);
             }
-            view.await("another leader", BenchQueue.LIMIT_S, now -> now.leader() >= 0 && now.leader() != leader);
-            figures.add(Figure.QUEUE_FIRST_RECORDS, deliveredAgain(queue));
+            view.await("another leader", QueueTopic.LIMIT_S, now -> now.leader() >= 0 && now.leader() != leader);
+            figures.add(Figure.QUEUE_FIRST_RECORDS, queue.deliveredBelow(HELD).size());
             bringBack(leader, view);
         }
-    }
-
-    /** Records come lowest first, so the count is final when a later one arrives. */
-    private static int deliveredAgain(BenchQueue queue) {
-        NavigableSet<Long> offsets = new TreeSet<>();
-        try (KafkaShareConsumer<byte[], byte[]> member = queue.member(Map.of())) {
-            Waiting.until("a later record", BenchQueue.LIMIT_S, () -> {
-                queue.write(1, 1);
-                member.poll(Duration.ofSeconds(1)).forEach(record -> offsets.add(record.offset()));
-                return offsets.ceiling((long) HELD) != null;
-            });
-        }
-        return offsets.headSet((long) HELD).size();
     }
 
     private void bringBack(int broker, PartitionWatch view) {
         servers.awaitGone(broker);
         servers.start(broker);
-        view.await("all replicas in sync", BenchQueue.LIMIT_S, PartitionView::isFullyInSync);
+        view.await("all replicas in sync", QueueTopic.LIMIT_S, PartitionView::isFullyInSync);
     }
 }

@@ -3,7 +3,7 @@ package io.tidemark.drill.bench;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tidemark.drill.DrillException;
-import io.tidemark.drill.Waiting;
+import io.tidemark.drill.QueueTopic;
 import io.tidemark.node.ProcessStart;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,7 +20,7 @@ public final class QueueHolder implements AutoCloseable {
     private final Iterator<String> lines;
 
     /** Returns when the member fetches. The queue must be empty. */
-    QueueHolder(BenchQueue queue) {
+    QueueHolder(QueueTopic queue) {
         try {
             process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
@@ -60,13 +60,10 @@ public final class QueueHolder implements AutoCloseable {
     /** Takes the bootstrap servers and the name of the queue. Ends with its parent, and never closes its client. */
     public static void main(String[] arguments) throws IOException {
         ProcessStart.begin();
-        KafkaShareConsumer<byte[], byte[]> member = new BenchQueue(arguments[0], arguments[1]).member(Map.of());
-        Waiting.until(
-                "fetches",
-                BenchQueue.LIMIT_S,
-                () -> member.poll(BenchQueue.POLL).isEmpty() && BenchQueue.isFetching(member));
+        KafkaShareConsumer<byte[], byte[]> member = new QueueTopic(arguments[0], arguments[1]).member(Map.of());
+        QueueTopic.awaitFetching(member);
         System.out.println(SAYS + 0);
-        System.out.println(SAYS + BenchQueue.next(member::poll).count());
+        System.out.println(SAYS + QueueTopic.next(member::poll).count());
         System.in.transferTo(OutputStream.nullOutputStream());
     }
 }

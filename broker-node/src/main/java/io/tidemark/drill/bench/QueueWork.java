@@ -1,5 +1,6 @@
 package io.tidemark.drill.bench;
 
+import io.tidemark.drill.QueueTopic;
 import io.tidemark.drill.Servers;
 import io.tidemark.drill.Waiting;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** Measures share groups without faults (Q8.1 to Q8.4, Q8.6, Q8.7). */
@@ -24,9 +26,21 @@ record QueueWork(String bootstrap, Servers servers, int seconds, Figures figures
     private static final long LOCK_MS = 30_000;
     private static final long BESIDE_HOLD_MS = 25_000;
 
+    /** Creates the topic with records of 100 bytes, and lets the group begin at the first. */
+    static QueueTopic filled(String bootstrap, String name, int partitions, long records) {
+        try (Topics topics = new Topics(bootstrap)) {
+            topics.createReplicated(name, partitions);
+            topics.configure(
+                    new ConfigResource(ConfigResource.Type.GROUP, name), "share.auto.offset.reset", "earliest");
+        }
+        QueueTopic queue = new QueueTopic(bootstrap, name);
+        queue.write(partitions, records);
+        return queue;
+    }
+
     /** Reads twice that many records: the first half is the warm-up. */
     void speed(long records) {
-        BenchQueue queue = BenchQueue.filled(bootstrap, "queue-speed", 1, 2 * records);
+        QueueTopic queue = filled(bootstrap, "queue-speed", 1, 2 * records);
         double rate;
         try (KafkaShareConsumer<byte[], byte[]> member = queue.member(Map.of())) {
             long left = 2 * records - read(member::poll, records);
@@ -47,13 +61,13 @@ record QueueWork(String bootstrap, Servers servers, int seconds, Figures figures
 
     private static double rate(Function<Duration, ConsumerRecords<byte[], byte[]>> poll, long records) {
         long began = System.nanoTime();
-        return read(poll, records) / BenchQueue.msSince(began) * 1_000;
+        return read(poll, records) / QueueTopic.msSince(began) * 1_000;
     }
 
     private static long read(Function<Duration, ConsumerRecords<byte[], byte[]>> poll, long atLeast) {
         long read = 0;
         while (read < atLeast) {
-            read += BenchQueue.next(poll).count();
+            read += QueueTopic.next(poll).count();
         }
         return read;
     }
@@ -62,16 +76,16 @@ record QueueWork(String bootstrap, Servers servers, int seconds, Figures figures
     void commits() {
         double[] ms = new double[100 * seconds];
         try (KafkaShareConsumer<byte[], byte[]> member =
-                BenchQueue.filled(bootstrap, "queue-commits", 1, 2L * ms.length).member(BenchQueue.ONE_AT_A_TIME)) {
+                filled(bootstrap, "queue-commits", 1, 2L * ms.length).member(QueueTopic.ONE_AT_A_TIME)) {
             for (int i = 0; i < 2 * ms.length; i++) {
-                BenchQueue.next(member::poll);
+                QueueTopic.next(member::poll);
                 long began = System.nanoTime();
                 member.commitSync()
                         .values()
                         .forEach(error -> error.ifPresent(cause -> {
                             throw cause;
                         }));
-                ms[i % ms.length] = BenchQueue.msSince(began);
+                ms[i % ms.length] = QueueTopic.msSince(began);
             }
         }
         Arrays.sort(ms);
@@ -81,7 +95,7 @@ record QueueWork(String bootstrap, Servers servers, int seconds, Figures figures
 
     /** Measures after three heartbeat intervals, when all members have their partitions. */
     void crowd() {
-        BenchQueue queue = BenchQueue.filled(bootstrap, "queue-crowd", 2, 7_000L * (seconds + 20));
+        QueueTopic queue = filled(bootstrap, "queue-crowd", 2, 7_000L * (seconds + 20));
         LongAdder done = new LongAdder();
         AtomicBoolean over = new AtomicBoolean();
         List<CompletableFuture<Void>> members = IntStream.range(0, MEMBERS)
@@ -92,16 +106,16 @@ record QueueWork(String bootstrap, Servers servers, int seconds, Figures figures
         long before = done.sum();
         long began = System.nanoTime();
         Waiting.seconds(seconds);
-        double rate = (done.sum() - before) / BenchQueue.msSince(began) * 1_000;
+        double rate = (done.sum() - before) / QueueTopic.msSince(began) * 1_000;
         over.set(true);
         members.forEach(CompletableFuture::join);
         figures.add(Figure.QUEUE_CROWD, rate);
     }
 
-    private static void work(BenchQueue queue, LongAdder done, AtomicBoolean over) {
+    private static void work(QueueTopic queue, LongAdder done, AtomicBoolean over) {
         try (KafkaShareConsumer<byte[], byte[]> member = queue.member(Map.of())) {
             while (!over.get()) {
-                int records = member.poll(BenchQueue.POLL).count();
+                int records = member.poll(QueueTopic.POLL).count();
                 long due = System.nanoTime();
                 for (int i = 0; i < records && !over.get(); i++) {
                     due += WORK_NANOS;
@@ -116,21 +130,21 @@ record QueueWork(String bootstrap, Servers servers, int seconds, Figures figures
 
     /** One member takes the first record and stands still, and another reads until it has got that record. */
     void held() {
-        BenchQueue queue = BenchQueue.filled(bootstrap, "queue-held", 1, 1);
-        try (KafkaShareConsumer<byte[], byte[]> holder = queue.member(BenchQueue.ONE_AT_A_TIME);
+        QueueTopic queue = filled(bootstrap, "queue-held", 1, 1);
+        try (KafkaShareConsumer<byte[], byte[]> holder = queue.member(QueueTopic.ONE_AT_A_TIME);
                 KafkaShareConsumer<byte[], byte[]> reader = queue.member(Map.of())) {
-            BenchQueue.next(holder::poll);
+            QueueTopic.next(holder::poll);
             long began = System.nanoTime();
             // The client may have sent one more fetch, which must end empty.
             Waiting.seconds(1);
             queue.write(1, 100_000);
             long read = 0;
-            ConsumerRecords<byte[], byte[]> records = BenchQueue.next(reader::poll);
+            ConsumerRecords<byte[], byte[]> records = QueueTopic.next(reader::poll);
             while (records.iterator().next().offset() != 0) {
-                read += BenchQueue.msSince(began) < BESIDE_HOLD_MS ? records.count() : 0;
-                records = BenchQueue.next(reader::poll);
+                read += QueueTopic.msSince(began) < BESIDE_HOLD_MS ? records.count() : 0;
+                records = QueueTopic.next(reader::poll);
             }
-            figures.add(Figure.QUEUE_LOCK_LATE, Math.max(0, BenchQueue.msSince(began) - LOCK_MS));
+            figures.add(Figure.QUEUE_LOCK_LATE, Math.max(0, QueueTopic.msSince(began) - LOCK_MS));
             figures.add(Figure.QUEUE_BESIDE_HOLD, read);
         }
     }

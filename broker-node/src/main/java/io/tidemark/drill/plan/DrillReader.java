@@ -178,7 +178,7 @@ public final class DrillReader {
     }
 
     private static WorkloadPlan workload(YamlNode node, ClusterPlan cluster) {
-        Map<String, YamlNode> fields = node.fields(Set.of("producers", "consumers", "processors", "tables"));
+        Map<String, YamlNode> fields = node.fields(Set.of("producers", "consumers", "processors", "tables", "queues"));
         List<ProducerPlan> producers = new ArrayList<>();
         for (YamlNode item : required(node, fields, "producers").items()) {
             producers.add(producer(item));
@@ -206,12 +206,26 @@ public final class DrillReader {
                         .map(item -> table(item, cluster))
                         .toList()
                 : List.of();
+        List<TopicPlan> queues = fields.containsKey("queues")
+                ? fields.get("queues").items().stream()
+                        .map(item -> queue(item, cluster))
+                        .toList()
+                : List.of();
         unique(
                 node,
-                Stream.concat(cluster.topics().stream(), tables.stream())
+                Stream.of(cluster.topics(), tables, queues)
+                        .flatMap(List::stream)
                         .map(TopicPlan::name)
                         .toList());
-        return new WorkloadPlan(producers, consumers, processors, tables);
+        return new WorkloadPlan(producers, consumers, processors, tables, queues);
+    }
+
+    private static TopicPlan queue(YamlNode node, ClusterPlan cluster) {
+        TopicPlan topic = topic(node, cluster.layout(), cluster.prefix());
+        if (topic.assignment().size() > 1) {
+            throw node.wrong("a queue has one partition");
+        }
+        return topic;
     }
 
     private static TopicPlan table(YamlNode node, ClusterPlan cluster) {

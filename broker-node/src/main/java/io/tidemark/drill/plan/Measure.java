@@ -36,7 +36,8 @@ public enum Measure {
     DELETED_RETURNED("deleted-returned", Bound.exactly(0), "deleted keys of tables that a reader got with a value"),
     ABORTED_RETURNED("aborted-returned", Bound.exactly(0), "aborted records of tables that read_committed delivered"),
     KEYS_LOST("keys-lost", Bound.exactly(0), "keys of tables that a reader did not get with their last value"),
-    TOMBSTONES_LEFT("tombstones-left", Bound.exactly(0), "tombstones that tables still have a minute after the faults");
+    TOMBSTONES_LEFT("tombstones-left", Bound.exactly(0), "tombstones that tables still have a minute after the faults"),
+    JOBS_LOST("jobs-lost", Bound.exactly(0), "unacknowledged records of queues that their group never got again");
 
     private final String key;
     private final Bound usual;
@@ -74,8 +75,13 @@ public enum Measure {
                     P99_BEFORE_US,
                     P99_US,
                     P99_LATE_US -> false;
-            default -> !isOfTransactions() && !isOfTables();
+            default -> !isOfFurtherClients();
         };
+    }
+
+    /** True if only drills with processors, tables or queues take this measure. */
+    public boolean isOfFurtherClients() {
+        return isOfTransactions() || isOfTables() || this == JOBS_LOST;
     }
 
     /** True if only drills with tables take this measure. */

@@ -7,23 +7,29 @@ import java.util.List;
  * The clients that run while faults happen. Each producer and consumer uses all partitions of the drill's topics.
  *
  * @param tables further topics, which are compacted, and which only steps write to
+ * @param queues further topics, each with a share group of its name
  */
 public record WorkloadPlan(
         List<ProducerPlan> producers,
         List<ConsumerPlan> consumers,
         List<ProcessorPlan> processors,
-        List<TopicPlan> tables) {
+        List<TopicPlan> tables,
+        List<TopicPlan> queues) {
     public WorkloadPlan {
         producers = List.copyOf(producers);
         consumers = List.copyOf(consumers);
         processors = List.copyOf(processors);
         tables = List.copyOf(tables);
+        queues = List.copyOf(queues);
     }
 
     /** Returns the kind of client without which the measure is not taken, if this workload has none; else null. */
     String lacksFor(Measure measure) {
         if (measure.isOfTransactions() && processors.isEmpty()) {
             return "processor";
+        }
+        if (measure == Measure.JOBS_LOST && queues.isEmpty()) {
+            return "queue";
         }
         return measure.isOfTables() && tables.isEmpty() ? "table" : null;
     }

@@ -103,7 +103,7 @@ public final class TextReport {
     private static String furtherClients(DrillOutcome outcome) {
         return outcome.lines().stream()
                 .map(Line::measure)
-                .filter(measure -> measure.isOfTransactions() || measure.isOfTables())
+                .filter(Measure::isOfFurtherClients)
                 .map(measure -> "  " + figure(outcome, measure) + " " + measure.key())
                 .collect(Collectors.joining());
     }

@@ -127,7 +127,11 @@ final class DrillRun {
     }
 
     private List<TopicPlan> topicPlans() {
-        return Stream.concat(drill.cluster().topics().stream(), drill.workload().tables().stream())
+        return Stream.of(
+                        drill.cluster().topics(),
+                        drill.workload().tables(),
+                        drill.workload().queues())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -199,6 +203,7 @@ final class DrillRun {
         attempt("ending the processors", load.processors()::finish);
         attempt("reading the results", () -> add(load.processors().judge(admins)));
         attempt("reading the tables", () -> add(load.tables().judge(admins)));
+        attempt("reading the queues", () -> add(load.queues().judge()));
         Map<TopicPartition, List<ReadRecord>> records = new HashMap<>();
         attempt("reading back", () -> records.putAll(load.readBack()));
         problems.addAll(load.failures());

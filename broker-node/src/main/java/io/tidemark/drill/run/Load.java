@@ -35,6 +35,7 @@ final class Load {
     private final Set<String> groups = new TreeSet<>();
     private final Processors processors;
     private final Tables tables;
+    private final HeldQueues queues;
     /** Offset from System.nanoTime, in ms, to the wall clock. */
     private final long wallMinusNanosMs = System.currentTimeMillis() - System.nanoTime() / 1_000_000;
 
@@ -49,6 +50,7 @@ final class Load {
         this.partitions = List.copyOf(partitions);
         this.processors = new Processors(bootstrap, plan);
         this.tables = new Tables(bootstrap, plan);
+        this.queues = new HeldQueues(bootstrap, plan);
         for (int index = 0; index < plan.producers().size(); index++) {
             for (TopicPartition partition : partitions) {
                 writings.add(writing(index, plan.producers().get(index), partition));
@@ -69,6 +71,7 @@ final class Load {
             readers.put(consumer.name(), members);
         }
         plan.processors().forEach(processor -> groups.add(processor.name()));
+        plan.queues().forEach(queue -> groups.add(queue.name()));
     }
 
     private Writing writing(int index, ProducerPlan plan, TopicPartition partition) {
@@ -86,6 +89,10 @@ final class Load {
         return processors;
     }
 
+    HeldQueues queues() {
+        return queues;
+    }
+
     Tables tables() {
         return tables;
     }
@@ -94,6 +101,7 @@ final class Load {
     void start() {
         started = true;
         tables.start();
+        queues.start();
         writings.forEach(writing -> writing.writer.start());
         readers.values().forEach(members -> members.forEach(WatchedConsumer::start));
         for (Writing writing : writings) {
@@ -146,10 +154,11 @@ final class Load {
         stopReading();
     }
 
-    /** Stops the consumers, the processors and the tables; repeated calls have no effect. */
+    /** Stops the consumers, processors, tables and queues; repeated calls have no effect. */
     void stopReading() {
         processors.stop();
         tables.stop();
+        queues.stop();
         readers.values().forEach(members -> members.forEach(WatchedConsumer::stop));
     }
 
