@@ -40,7 +40,11 @@ class ReportsTest {
             name: example
             promise: What is <acked> & kept.
             cluster: {topics: [{name: t}, {name: u}]}
-            workload: {producers: [{name: p, acks: all}], processors: [{name: c, from: t, to: [u]}], tables: [{name: k}]}
+            workload:
+              producers: [{name: p, acks: all}]
+              processors: [{name: c, from: t, to: [u]}]
+              tables: [{name: k}]
+              queues: [{name: q}]
             steps: []
             length: 1s
             expect: {t-0: {repeated: {most: 3}}}

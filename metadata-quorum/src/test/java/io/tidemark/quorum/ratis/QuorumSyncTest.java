@@ -114,8 +114,7 @@ class QuorumSyncTest {
             recording.dump(file);
         }
         return RecordingFile.readAllEvents(file).stream()
-                .map(event -> event.getString("path"))
-                .filter(Objects::nonNull)
+                .map(event -> Objects.requireNonNullElse(event.getString("path"), "/not-recorded"))
                 .map(Path::of)
                 .toList();
     }
