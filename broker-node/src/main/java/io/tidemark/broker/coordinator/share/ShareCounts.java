@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the share groups of a broker have done since it started (Q6.2). Thread-safe. */
+/** Counts the work of share groups since the broker started (Q6.2). Thread-safe. */
 public final class ShareCounts {
     private final Map<Acknowledgement.Verdict, LongAdder> acknowledged = new EnumMap<>(Acknowledgement.Verdict.class);
     private final LongAdder letters = new LongAdder();

@@ -30,7 +30,7 @@ public final class QueueSimulation {
     private final SimulatedStore store = new SimulatedStore();
     private final List<Span> batches = new ArrayList<>();
 
-    /** What each member believes to hold. */
+    /** The records that each member believes it holds. */
     private final Map<String, List<Span>> members = new TreeMap<>();
 
     /** For each waiting member without records, how often others were served before it. */
