@@ -1,9 +1,7 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.broker.api.CurrentLeader;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.Endpoint;
-import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -17,9 +15,6 @@ final class LeaderHints {
     private static final short FIRST_PRODUCE_VERSION = 10;
     private static final short FIRST_FETCH_VERSION = 16;
 
-    /** @param rack null if the broker has none */
-    private record Leader(int id, int epoch, Endpoint endpoint, String rack) {}
-
     private LeaderHints() {}
 
     /** @param listener the listener on which the request arrived */
@@ -31,7 +26,7 @@ final class LeaderHints {
             TopicState topic = new TopicLookup(image).topic(rows.name(), rows.topicId());
             for (ProduceResponseData.PartitionProduceResponse row : rows.partitionResponses()) {
                 boolean due = row.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code();
-                Leader leader = due ? leader(topic, row.index(), image, listener) : null;
+                CurrentLeader leader = due ? leader(topic, row.index(), image, listener) : null;
                 if (leader != null) {
                     add(response, row, leader);
                 }
@@ -40,7 +35,7 @@ final class LeaderHints {
     }
 
     private static void add(
-            ProduceResponseData response, ProduceResponseData.PartitionProduceResponse row, Leader leader) {
+            ProduceResponseData response, ProduceResponseData.PartitionProduceResponse row, CurrentLeader leader) {
         row.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
         if (response.nodeEndpoints().find(leader.id()) == null) {
             response.nodeEndpoints()
@@ -54,8 +49,7 @@ final class LeaderHints {
 
     /** True if the row has an error with which the leader is named. */
     static boolean isDue(FetchResponseData.PartitionData row) {
-        return row.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()
-                || row.errorCode() == Errors.FENCED_LEADER_EPOCH.code();
+        return CurrentLeader.goesWith(row.errorCode());
     }
 
     /** @param listener the listener on which the request arrived */
@@ -66,7 +60,7 @@ final class LeaderHints {
         for (FetchResponseData.FetchableTopicResponse rows : response.responses()) {
             TopicState topic = new TopicLookup(image).topic(rows.topic(), rows.topicId());
             for (FetchResponseData.PartitionData row : rows.partitions()) {
-                Leader leader = isDue(row) ? leader(topic, row.partitionIndex(), image, listener) : null;
+                CurrentLeader leader = isDue(row) ? leader(topic, row.partitionIndex(), image, listener) : null;
                 if (leader != null) {
                     add(response, row, leader);
                 }
@@ -74,7 +68,7 @@ final class LeaderHints {
         }
     }
 
-    private static void add(FetchResponseData response, FetchResponseData.PartitionData row, Leader leader) {
+    private static void add(FetchResponseData response, FetchResponseData.PartitionData row, CurrentLeader leader) {
         row.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
         if (response.nodeEndpoints().find(leader.id()) == null) {
             response.nodeEndpoints()
@@ -87,16 +81,7 @@ final class LeaderHints {
     }
 
     /** Returns null if the partition has no leader that the client can reach. {@code topic} may be null. */
-    private static Leader leader(TopicState topic, int partition, ClusterImage image, String listener) {
-        PartitionState state = topic == null ? null : topic.partition(partition);
-        BrokerState broker = state == null || !state.hasLeader() ? null : image.broker(state.leader());
-        Endpoint endpoint = broker == null || broker.fenced() ? null : broker.endpoint(listener);
-        return endpoint == null
-                ? null
-                : new Leader(
-                        broker.id(),
-                        state.leaderEpoch(),
-                        endpoint,
-                        broker.rack().isEmpty() ? null : broker.rack());
+    private static CurrentLeader leader(TopicState topic, int partition, ClusterImage image, String listener) {
+        return topic == null ? null : CurrentLeader.of(topic.partition(partition), image, listener);
     }
 }

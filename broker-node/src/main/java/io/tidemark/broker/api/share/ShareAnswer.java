@@ -1,12 +1,11 @@
 package io.tidemark.broker.api.share;
 
 import io.tidemark.broker.api.ClusterView;
+import io.tidemark.broker.api.CurrentLeader;
 import io.tidemark.broker.api.SegmentRegion;
 import io.tidemark.broker.coordinator.share.Seat;
 import io.tidemark.broker.core.share.Run;
-import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.Endpoint;
-import io.tidemark.model.metadata.PartitionState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,26 +97,15 @@ final class ShareAnswer {
         rows.forEach((name, row) -> {
             // The protocol's default is 0, which clients would take for a broker.
             row.currentLeader().setLeaderId(ClusterView.NO_BROKER).setLeaderEpoch(-1);
-            PartitionState state = isMisdirected(row.errorCode()) || isMisdirected(row.acknowledgeErrorCode())
-                    ? view.image().partition(name.id())
-                    : null;
-            if (state != null && view.leader(state) != ClusterView.NO_BROKER) {
-                BrokerState leader = view.image().broker(state.leader());
-                Endpoint endpoint = view.endpoint(leader);
-                row.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(state.leaderEpoch());
-                leaders.put(
-                        leader.id(),
-                        new Node(
-                                leader.id(),
-                                endpoint.host(),
-                                endpoint.port(),
-                                leader.rack().isEmpty() ? null : leader.rack()));
+            boolean due = CurrentLeader.goesWith(row.errorCode()) || CurrentLeader.goesWith(row.acknowledgeErrorCode());
+            CurrentLeader leader =
+                    due ? CurrentLeader.of(view.image().partition(name.id()), view.image(), view.listener()) : null;
+            if (leader != null) {
+                Endpoint endpoint = leader.endpoint();
+                row.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
+                leaders.put(leader.id(), new Node(leader.id(), endpoint.host(), endpoint.port(), leader.rack()));
             }
         });
         return List.copyOf(leaders.values());
-    }
-
-    private static boolean isMisdirected(short error) {
-        return error == Errors.NOT_LEADER_OR_FOLLOWER.code() || error == Errors.FENCED_LEADER_EPOCH.code();
     }
 }
