@@ -6,7 +6,7 @@ ADD target/image.tar.gz /opt/
 RUN bash /opt/tidemark-*/bin/image.sh
 ENV LANG=C.UTF-8 LOG_DIR=/tmp/tidemark
 USER 1000
-EXPOSE 9092
+EXPOSE 9092 13092
 VOLUME /var/lib/kafka/data
 # No ENTRYPOINT: compose files and Testcontainers replace the command, as they do with Kafka's image.
 CMD ["/etc/kafka/docker/run"]

@@ -14,7 +14,7 @@
       <groupId>io.tidemark</groupId>
       <artifactId>shared-model</artifactId>
     </dependency>
-    <!-- Only broker.app (the single-process node) and tests use this module; a test holds that. -->
+    <!-- Only broker.app (the single-process node), the console and tests use this module; a test holds that. -->
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>metadata-quorum</artifactId>
@@ -96,6 +96,23 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
+    </dependency>
+    <!-- The console: its server, and the two libraries of its pages. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>preact</artifactId>
+      <version>10.26.9</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <version>1.6.30</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -268,6 +285,13 @@
     <dependency>
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Drives Chromium through the console. The tests name the driver, so nothing is downloaded. -->
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>4.53.0</version>
       <scope>test</scope>
     </dependency>
     <!-- The tests of the manual read its pages with these. -->

@@ -117,6 +117,36 @@ groups:
             Move partitions to other brokers, or raise num.network.threads if the machine has more cores. Compression by
             the broker costs most: compression.type=producer avoids it.
 
+      - alert: TidemarkGroupLags
+        expr: max by (job, consumergroup, topic) (tidemark_consumergroup_lag_seconds) > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The group {{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}."
+          description: >-
+            tidemark group lag names the cause. Start or add consumers, or delete a group that nobody uses any more.
+
+      # Less than a fifth of retention.ms is left.
+      - alert: TidemarkRetentionReachesGroup
+        expr: >-
+          min by (job, consumergroup, topic)
+          (tidemark_consumergroup_retention_margin_seconds < tidemark_consumergroup_lag_seconds / 4)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            In {{ $value | humanizeDuration }}, retention may delete records of {{ $labels.topic }} that the group
+            {{ $labels.consumergroup }} has not read.
+          description: "Raise the topic's retention.ms until the group has caught up."
+
+      - alert: TidemarkGroupLostRecords
+        expr: max by (job, consumergroup, topic) (tidemark_consumergroup_lost_records) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Up to {{ $value }} records of {{ $labels.topic }} were deleted before {{ $labels.consumergroup }} read them."
+          description: "auto.offset.reset decides where the group goes on; tidemark group seek lets you choose."
+
       - alert: TidemarkMetadataError
         expr: max by (job) (kafka_controller_kafkacontroller_metadataerrorcount) > 0
         labels: {severity: warning}

@@ -72,6 +72,7 @@ run_node() {
     echo "log.dirs=$home/node"
     [[ $3 != *broker* ]] || echo "listeners=PLAINTEXT://127.0.0.1:$port"
     echo "health.port=0"
+    [[ $3 != *broker* ]] || echo "console.port=0"
     [[ $1 != cli ]] || printf '%s\n' offsets.topic.replication.factor=1 offsets.topic.num.partitions=1
   } >"$home/node.properties"
   [[ $1 == cli ]] || of_node=("${record[@]}")

@@ -2,7 +2,7 @@
 # Operates a cluster from one inventory file. Each node is a process on this machine or, over ssh, on another one.
 #
 # usage: scripts/cluster.sh [--inventory FILE] [--data DIR] [--dry-run] COMMAND [ARGUMENTS]
-#        scripts/cluster.sh --node-file FILE status|health|why|safe-to-stop [ARGUMENTS]
+#        scripts/cluster.sh --node-file FILE status|health|why|safe-to-stop|console [ARGUMENTS]
 #        scripts/cluster.sh COMMAND --help
 #
 #   deploy [--tarball FILE] [--start]  installs Tidemark on the other machines of the inventory: builds a tarball, or
@@ -62,6 +62,9 @@
 #                     certificate
 #   user remove NAME  removes a user's password, ACLs, quotas and files
 #   user list [--json]  shows all users with their rights and quotas
+#   console [N] [--port PORT] [--no-tunnel]  prints the address of the web console, of broker N or of the first one that
+#                     runs. If only that broker's machine can reach it, keeps an ssh tunnel open until Ctrl-C, from the
+#                     same port here or from PORT
 #   logs N [-f]       the last lines of a node's log; -f follows it
 #   copy-log N TOPIC PARTITION DIR  copies the files of a partition from broker N to DIR/TOPIC-PARTITION on this machine
 #   run N             one node of this machine in the foreground, for a service manager
@@ -137,6 +140,8 @@ source "$(dirname "$0")/deploy.sh"
 source "$(dirname "$0")/roll.sh"
 # shellcheck source-path=SCRIPTDIR source=secure.sh
 source "$(dirname "$0")/secure.sh"
+# shellcheck source-path=SCRIPTDIR source=console.sh
+source "$(dirname "$0")/console.sh"
 
 # How the operator called this script. Messages of this script, its Java tools and other machines begin the commands
 # that they suggest with it, so that these can be pasted.
@@ -963,7 +968,7 @@ name_cluster() {
   [[ -z ${TIDEMARK_NAMED:-} ]] || return 0
   line=$(cluster_line "$inventory" "$data")
   case $command in
-    run | unit | logs | bootstrap | controllers | brokers | nodes | rpc | cluster-id | directory | health-address)
+    run | unit | logs | bootstrap | controllers | brokers | nodes | rpc | cluster-id | directory | health-address | console)
       echo "$line" >&2
       ;;
     *) if [[ -n ${GIVEN[--json]:-} || $dry_run == yes ]]; then echo "$line" >&2; else echo "$line"; fi ;;
@@ -1035,6 +1040,7 @@ case $command in
   health) health "$@" ;;
   wait-healthy) health --wait "${GIVEN[--timeout]:-60}" ${GIVEN[--json]:+--json} ;;
   why) why "$@" ;;
+  console) console "${WORDS[@]}" ;;
   safe-to-stop) safe_to_stop "$(IFS=, && echo "${WORDS[*]}")" ${GIVEN[--json]:+--json} ;;
   roll) roll ;;
   start) if [[ -n ${GIVEN[--new]:-} ]]; then start_new "${WORDS[0]}"; else start_where_they_are "${WORDS[0]}"; fi ;;

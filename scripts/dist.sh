@@ -33,7 +33,7 @@ done
 # shellcheck source-path=SCRIPTDIR source=package/forms.sh
 source "$(dirname "$0")/package/forms.sh"
 # Only the scripts that operate and drill a cluster; the others need the sources or are for tests.
-SCRIPTS=(class-archives.sh cluster.sh commands.sh lib.sh hosts.sh deploy.sh roll.sh secure.sh metadata-log.sh log.sh
+SCRIPTS=(class-archives.sh cluster.sh commands.sh console.sh lib.sh hosts.sh deploy.sh roll.sh secure.sh metadata-log.sh log.sh
   tidemark.sh drill.sh tidemark kafka.sh quickstart.sh inventory.sh kafka-variables.sh completion.sh completion.txt)
 
 version=$(own_version)
@@ -54,7 +54,7 @@ for script in "${SCRIPTS[@]}"; do
 done
 cp -p "$ROOT"/scripts/drill/*.py "$top/bin/drill/"
 cp -R "$ROOT"/config/drills "$ROOT"/config/*.conf "$ROOT"/config/*.properties "$ROOT"/config/*.xml "$ROOT"/config/*.yml \
-  "$top/config/"
+  "$ROOT"/config/*.json "$top/config/"
 # The scripts are in bin in the tarball.
 moved=()
 for script in "${SCRIPTS[@]}"; do

@@ -93,7 +93,9 @@ echo "== done in $((SECONDS - started)) s"
 if [[ $keep == yes && $status -eq 0 ]]; then
   cat <<END
 
-The cluster is still running. To use it:
+The cluster is still running. Its console shows this failover under History:
+  $("${cluster[@]}" console --no-tunnel 2>&1)
+To use it:
   $(command_for kafka.sh) topics --bootstrap-server $bootstrap --describe
   $(command_for kafka.sh) console-consumer --bootstrap-server $bootstrap --topic $topic --partition 0 --offset earliest \\
       --max-messages 5 --formatter-property print.offset=true

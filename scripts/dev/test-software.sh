@@ -11,7 +11,7 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs java-3 hosts sshd slow-disks small-disks faketime
-  browser prometheus sslscan containers shells)
+  browser browser-driver prometheus sslscan containers shells)
 KAFKAJS_VERSION=2.2.4
 JAVA_3_VERSION=3.9.1
 # Not below target: "mvn clean" must not remove it.
@@ -70,6 +70,7 @@ check() {
     small-disks) can_mount || return $NOT_ALLOWED ;;
     faketime) has_faketime || return $MISSING ;;
     browser) has_browser || return $MISSING ;;
+    browser-driver) has_browser && command -v chromedriver >/dev/null || return $MISSING ;;
     prometheus) command -v prometheus >/dev/null || return $MISSING ;;
     sslscan) command -v sslscan >/dev/null || return $MISSING ;;
     containers)
@@ -123,6 +124,7 @@ install_all() {
   command -v debootstrap >/dev/null || packages+=(debootstrap)
   check shells || packages+=(zsh fish)
   has_browser || packages+=(chromium)
+  check browser-driver || packages+=(chromium-driver)
   if [[ ${#packages[@]} -gt 0 ]]; then
     need_apt "${packages[@]}"
     DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${packages[@]}"

@@ -2,12 +2,14 @@ package io.tidemark.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.node.Position;
 import io.tidemark.node.ProcessStart;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.time.ZoneId;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -85,7 +87,9 @@ public final class CliMain {
                 .setInterpolateVariables(false)
                 .setUsageHelpWidth(110)
                 .setUsageHelpLongOptionsMaxWidth(32)
-                .registerConverter(Position.class, Position::parse)
+                .registerConverter(
+                        Position.class,
+                        text -> Position.parse(text, ZoneId.systemDefault(), CommandLine.TypeConversionException::new))
                 .setParameterExceptionHandler((wrong, words) -> {
                     terminal.note("tidemark: " + wrong.getMessage());
                     CommandLine command = wrong.getCommandLine();

@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import io.tidemark.node.Position;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,7 +94,7 @@ final class Consume extends ClientCommand {
     void run(Cluster cluster) {
         IsolationLevel isolation = uncommitted ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;
         List<TopicPartition> partitions = choice.in(cluster, name);
-        Map<TopicPartition, Long> starts = from.in(cluster, partitions, isolation);
+        Map<TopicPartition, Long> starts = Offsets.at(from, cluster, partitions, isolation);
         if (group != null) {
             // A consumer would wait for ever for a coordinator.
             Group.find(cluster, group);

@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import io.tidemark.model.Lag;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -91,9 +92,10 @@ record Group(
         return description.type() == GroupType.SHARE;
     }
 
-    /** @param next the first offset that the group has yet to finish and the log still has */
-    long lag(TopicPartition partition, long next, long end) {
-        return Math.max(0, Math.min(end - next, unfinished.getOrDefault(partition, Long.MAX_VALUE)));
+    /** The group must have an offset in the partition. */
+    Lag lag(TopicPartition partition, Lag.Bounds log, Lag.Unread first, long nowMs) {
+        return Lag.of(offsets.get(partition), log, first, nowMs)
+                .atMost(unfinished.getOrDefault(partition, Long.MAX_VALUE));
     }
 
     List<String> topics() {

@@ -1,23 +1,17 @@
 package io.tidemark.cli;
 
-import java.time.Duration;
+import io.tidemark.model.Lag;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -52,29 +46,37 @@ final class GroupLag extends ClientCommand {
         Map<TopicPartition, Long> next = new HashMap<>(group.offsets());
         next.keySet().retainAll(logs.ends().keySet());
         next.replaceAll((partition, offset) -> Math.max(offset, logs.starts().get(partition)));
-        Map<TopicPartition, Long> seconds = ages(cluster, next, logs.ends());
+        Map<TopicPartition, Lag.Unread> unread = new FirstUnread(cluster, terminal, logs).behind(next);
+        long nowMs = System.currentTimeMillis();
         for (TopicDescription topic : topics) {
             for (TopicPartitionInfo state : topic.partitions()) {
                 TopicPartition partition = new TopicPartition(topic.name(), state.partition());
                 Long end = logs.ends().get(partition);
                 MemberDescription owner = owners.get(partition);
+                Lag lag = null;
+                if (next.containsKey(partition)) {
+                    // Where no record could be read, every offset counts.
+                    Lag.Unread first = unread.getOrDefault(partition, new Lag.Unread(next.get(partition), -1));
+                    lag = group.lag(partition, logs.bounds(partition), first, nowMs);
+                }
                 table.row(
                         group.name(),
                         topic.name(),
                         state.partition(),
                         group.offsets().get(partition),
                         end,
-                        next.containsKey(partition) ? group.lag(partition, next.get(partition), end) : null,
-                        seconds.get(partition),
+                        lag == null ? null : lag.records(),
+                        unread.containsKey(partition) ? lag.ageMs() / 1_000 : null,
                         owner == null ? null : owner.clientId(),
                         end == null
                                 ? Causes.ofReplicas(state, cluster.liveBrokers(), 1)
-                                : causes(group, partition, owner != null, logs));
+                                : causes(group, partition, owner != null, logs, lag));
             }
         }
     }
 
-    private static List<String> causes(Group group, TopicPartition partition, boolean owned, Logs logs) {
+    /** @param lag null if no offset is committed */
+    private static List<String> causes(Group group, TopicPartition partition, boolean owned, Logs logs, Lag lag) {
         List<String> causes = new ArrayList<>();
         long start = logs.starts().get(partition);
         long end = logs.ends().get(partition);
@@ -85,7 +87,7 @@ final class GroupLag extends ClientCommand {
         } else if (committed < start) {
             causes.add("up to " + Text.count(start - committed, "record") + " deleted unread");
         }
-        if (committed < end) {
+        if (lag == null ? start < end : lag.records() > 0) {
             GroupState state = group.description().groupState();
             if (state == GroupState.EMPTY) {
                 causes.add("the group has no members");
@@ -100,58 +102,5 @@ final class GroupLag extends ClientCommand {
             logs.openTransaction(partition).ifPresent(causes::add);
         }
         return causes;
-    }
-
-    /** Reads the first record from each of these offsets on, and returns its age in seconds; 0 if there is none. */
-    private Map<TopicPartition, Long> ages(
-            Cluster cluster, Map<TopicPartition, Long> next, Map<TopicPartition, Long> ends) {
-        Map<TopicPartition, Long> seconds = new ConcurrentHashMap<>();
-        Set<TopicPartition> open = new HashSet<>(next.keySet());
-        next.forEach((partition, offset) -> {
-            if (offset >= ends.get(partition)) {
-                seconds.put(partition, 0L);
-                open.remove(partition);
-            }
-        });
-        if (open.isEmpty()) {
-            return seconds;
-        }
-        long began = System.nanoTime();
-        try (Progress progress =
-                        new Progress(terminal, true, () -> seconds.size() + " of " + next.size() + " partitions read");
-                KafkaConsumer<byte[], byte[]> consumer = cluster.consumer(
-                        null,
-                        Map.of(
-                                "max.partition.fetch.bytes",
-                                "32768",
-                                "max.poll.records",
-                                "100000",
-                                "fetch.max.wait.ms",
-                                "10"))) {
-            consumer.assign(open);
-            open.forEach(partition -> consumer.seek(partition, next.get(partition)));
-            while (!open.isEmpty() && System.nanoTime() - began < cluster.timeout.toNanos()) {
-                ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(100));
-                for (TopicPartition partition : open) {
-                    List<ConsumerRecord<byte[], byte[]>> read = records.records(partition);
-                    if (!read.isEmpty()) {
-                        seconds.put(
-                                partition,
-                                Math.max(
-                                                0,
-                                                System.currentTimeMillis()
-                                                        - read.get(0).timestamp())
-                                        / 1_000);
-                    } else if (consumer.position(partition) >= ends.get(partition)) {
-                        seconds.put(partition, 0L);
-                    }
-                }
-                open.removeAll(seconds.keySet());
-                consumer.assign(open);
-            }
-        } catch (TopicAuthorizationException e) {
-            terminal.note("the lag in seconds needs the right to read " + String.join(", ", e.unauthorizedTopics()));
-        }
-        return seconds;
     }
 }

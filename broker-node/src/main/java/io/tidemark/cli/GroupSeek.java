@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
 import com.google.common.collect.Maps;
+import io.tidemark.node.Position;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -63,7 +64,7 @@ final class GroupSeek extends ClientCommand {
         Map<TopicPartition, Long> old = group.map(Group::offsets).orElse(Map.of());
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         Table table = new Table("topic", "partition", "before", "after", "skipped", "repeated");
-        to.in(cluster, partitions, IsolationLevel.READ_COMMITTED).forEach((partition, offset) -> {
+        Offsets.at(to, cluster, partitions, IsolationLevel.READ_COMMITTED).forEach((partition, offset) -> {
             long moved = offset - old.getOrDefault(partition, offset);
             offsets.put(partition, new OffsetAndMetadata(offset));
             table.row(

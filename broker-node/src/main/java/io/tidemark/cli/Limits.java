@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import io.tidemark.node.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ final class Limits {
         if (offsets != null || until == null || until.isInTheFuture()) {
             return;
         }
-        offsets = (until.isOffset() ? Position.END : until).in(cluster, partitions, isolation);
+        offsets = Offsets.at(until.isOffset() ? Position.END : until, cluster, partitions, isolation);
         if (until.isOffset()) {
             offsets.replaceAll((partition, end) -> Math.min(end, until.offset()));
         }

@@ -1,5 +1,7 @@
 package io.tidemark.cli;
 
+import io.tidemark.model.Lag;
+import io.tidemark.node.Position;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,9 +19,9 @@ record Logs(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends, Ma
                         .map(partition -> new TopicPartition(topic.name(), partition.partition())))
                 .toList();
         return new Logs(
-                Position.START.in(cluster, led, IsolationLevel.READ_UNCOMMITTED),
-                Position.END.in(cluster, led, IsolationLevel.READ_UNCOMMITTED),
-                Position.END.in(cluster, led, IsolationLevel.READ_COMMITTED));
+                Offsets.at(Position.START, cluster, led, IsolationLevel.READ_UNCOMMITTED),
+                Offsets.at(Position.END, cluster, led, IsolationLevel.READ_UNCOMMITTED),
+                Offsets.at(Position.END, cluster, led, IsolationLevel.READ_COMMITTED));
     }
 
     /** An upper bound of the records: markers have offsets too, and compaction leaves gaps. */
@@ -33,5 +35,10 @@ record Logs(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends, Ma
         return ends.containsKey(partition) && stable.get(partition) < ends.get(partition)
                 ? Optional.of("an open transaction holds read_committed consumers at offset " + stable.get(partition))
                 : Optional.empty();
+    }
+
+    /** The partition must have a leader. */
+    Lag.Bounds bounds(TopicPartition partition) {
+        return new Lag.Bounds(starts.get(partition), stable.get(partition), ends.get(partition));
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import io.tidemark.node.Position;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,10 +46,11 @@ final class TopicTrim extends ClientCommand {
     @Override
     void run(Cluster cluster) throws IOException {
         List<TopicPartition> partitions = choice.in(cluster, name);
-        Map<TopicPartition, Long> starts = Position.START.in(cluster, partitions, IsolationLevel.READ_UNCOMMITTED);
+        Map<TopicPartition, Long> starts =
+                Offsets.at(Position.START, cluster, partitions, IsolationLevel.READ_UNCOMMITTED);
         Map<TopicPartition, RecordsToDelete> cuts = new HashMap<>();
         Table table = new Table("partition", "oldStart", "newStart");
-        before.in(cluster, partitions, IsolationLevel.READ_COMMITTED).forEach((partition, offset) -> {
+        Offsets.at(before, cluster, partitions, IsolationLevel.READ_COMMITTED).forEach((partition, offset) -> {
             if (offset > starts.get(partition)) {
                 cuts.put(partition, RecordsToDelete.beforeOffset(offset));
                 table.row(partition.partition(), starts.get(partition), offset);

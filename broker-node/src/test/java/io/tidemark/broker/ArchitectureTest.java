@@ -31,6 +31,7 @@ class ArchitectureTest {
     private static final String API = BROKER + "api.";
     private static final String QUORUM = ALL + "quorum.";
     private static final String TOOLS = ALL + "tools";
+    private static final String CONSOLE = ALL + "console";
     private static final String DRILL = ALL + "drill";
     private static final String[] PURE = {
         "io.tidemark.model",
@@ -50,7 +51,7 @@ class ArchitectureTest {
 
     private static final JavaClasses MAIN = new ClassFileImporter()
             .withImportOption(NO_TESTS)
-            .importPackages("io.tidemark.broker", TOOLS, DRILL, ALL + "cli", ALL + "junit");
+            .importPackages("io.tidemark.broker", TOOLS, DRILL, CONSOLE, ALL + "cli", ALL + "junit");
 
     /** Leaves out the name under which the first release started {@code FormatMain}. */
     private static final JavaClasses SHARED = new ClassFileImporter()
@@ -229,12 +230,16 @@ class ArchitectureTest {
                         BROKER + "net..",
                         BROKER + "coordinator..",
                         BROKER + "api..",
-                        BROKER + "health",
+                        BROKER + "health..",
                         BROKER + "app..")
                 .check(MAIN);
         uses("net", "security.access", "security.login", "partition.loop", "storage.log", "storage.io")
                 .check(MAIN);
         uses("net.quota", "net").check(MAIN);
+        uses("net.relay", "net", "net.peer", "security.login").check(MAIN);
+        uses("health.charts", with(PARTITIONS, "net.relay")).check(MAIN);
+        uses("health.lag", with(PARTITIONS, "health", "net.relay", "coordinator.group"))
+                .check(MAIN);
         // Both ends of a connection share one transport, and the core's types that it carries.
         uses("net.peer", with(PARTITIONS, "net", "security.login", "storage.scrub"))
                 .check(MAIN);
@@ -257,6 +262,8 @@ class ArchitectureTest {
                                 "api",
                                 "api.records",
                                 "api.share",
+                                "health.charts",
+                                "net.relay",
                                 "coordinator.share",
                                 "coordinator.transaction",
                                 "storage.compaction",
@@ -319,8 +326,25 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheSingleProcessNodeUsesTheQuorumModule() {
-        onlyIn("io.tidemark.quorum..", BROKER + "app..").check(MAIN);
+    void onlyTheSingleProcessNodeAndTheConsoleUseTheQuorumModule() {
+        onlyIn("io.tidemark.quorum..", BROKER + "app..", CONSOLE + "..").check(MAIN);
+    }
+
+    @Test
+    void onlyTheAppKnowsTheConsoleWhichReachesRecordsOnlyByRequests() {
+        onlyIn(CONSOLE + "..", CONSOLE + "..", BROKER + "app").check(MAIN);
+        noClasses()
+                .that()
+                .resideInAPackage(CONSOLE + "..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(BROKER + "app", BROKER + "partition..", BROKER + "storage..")
+                .check(MAIN);
+        List<String> layers = List.of("api", "records", "cluster", "login", "http");
+        for (int i = 0; i < layers.size(); i++) {
+            usesBelow(CONSOLE + ".", layers.get(i), with(layers.subList(i + 1, layers.size())))
+                    .check(MAIN);
+        }
     }
 
     @Test
@@ -346,7 +370,8 @@ class ArchitectureTest {
     @Test
     void eachVendorIsUsedInOnePlace() {
         onlyIn("org.rocksdb..", BROKER + "storage.disk..").check(MAIN);
-        onlyIn("io.netty..", BROKER + "net", BROKER + "net.peer").check(MAIN);
+        onlyIn("io.netty..", BROKER + "net", BROKER + "net.peer", CONSOLE + ".http")
+                .check(MAIN);
         onlyIn("org.apache.ratis..", BROKER + "controllers.link..").check(MAIN);
         onlyIn("org.apache.kafka.coordinator..", BROKER + "coordinator..", API + "groups..")
                 .check(MAIN);

@@ -33,6 +33,7 @@ public enum TestSoftware {
     /** zsh and fish. */
     SHELLS("shells"),
     BROWSER("browser"),
+    BROWSER_DRIVER("browser-driver"),
     PROMETHEUS("prometheus");
 
     private static final Path SCRIPT =

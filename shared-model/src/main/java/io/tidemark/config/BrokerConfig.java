@@ -40,6 +40,7 @@ public record BrokerConfig(
         TelemetryConfig telemetry,
         long controlledShutdownMaxWaitMs,
         HealthConfig health,
+        ConsoleConfig console,
         SecurityConfig security,
         KeyValues shown) {
 
@@ -90,6 +91,7 @@ public record BrokerConfig(
                 TelemetryConfig.read(reader),
                 reader.number("controlled.shutdown.max.wait.ms"),
                 health(reader, listeners, security),
+                ConsoleConfig.read(reader, listeners, security),
                 security,
                 reader.shown(roles));
     }

@@ -14,7 +14,7 @@ public final class OpenPorts {
 
     private OpenPorts() {}
 
-    /** Returns a warning about a broker's listeners and its health port; empty if only this machine reaches them. */
+    /** Returns a warning about a broker's listeners and HTTP ports; empty if only this machine reaches them. */
     public static Optional<String> warning(BrokerConfig config) {
         OpenPorts open = new OpenPorts();
         for (Listener listener : config.listeners().bound()) {
@@ -23,6 +23,10 @@ public final class OpenPorts {
             }
         }
         open.add(config.health());
+        ConsoleConfig console = config.console();
+        if (console.enabled() && !console.guarded()) {
+            open.add("the console", console.host(), console.port());
+        }
         return open.warning();
     }
 

@@ -241,19 +241,23 @@ public final class HealthServer implements AutoCloseable {
         if (!gate.admits(exchange)) {
             return PROBES.contains(path) ? Page.Answer.text(status(path), "") : gate.refuse(exchange);
         }
-        Page page = pages.get(path);
-        if (page != null) {
-            Page.Answer answer = page.answer(query(exchange.getRequestURI().getRawQuery()));
-            return switch (path) {
-                case WARNINGS -> answer.below(all(furtherWarnings));
-                case PROBLEMS -> answer.below(all(furtherProblems));
-                default -> answer;
-            };
+        if (pages.containsKey(path)) {
+            return page(path, query(exchange.getRequestURI().getRawQuery()));
         }
         String list = String.join("\n", pages.keySet()) + "\n";
         return path.equals("/")
                 ? Page.Answer.text(200, list)
                 : Page.Answer.text(404, "unknown page; the pages are:\n" + list);
+    }
+
+    /** Returns a page that exists, as an admitted caller receives it. */
+    public Page.Answer page(String path, Map<String, String> query) {
+        Page.Answer answer = pages.get(path).answer(query);
+        return switch (path) {
+            case WARNINGS -> answer.below(all(furtherWarnings));
+            case PROBLEMS -> answer.below(all(furtherProblems));
+            default -> answer;
+        };
     }
 
     /** Ignores the caller's parameters, which could make the page wait, and hides the text of a failure. */

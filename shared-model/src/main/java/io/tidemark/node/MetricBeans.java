@@ -64,6 +64,11 @@ final class MetricBeans implements AutoCloseable {
             return gaugeValues;
         }
 
+        @Override
+        public boolean makesBeans() {
+            return true;
+        }
+
         private boolean complete() {
             return version == NO_VERSION || version != knownVersion;
         }

@@ -19,6 +19,11 @@ public interface MetricSink {
         return true;
     }
 
+    /** True if the metrics become MBeans. A source whose names come from an exporter, not from JMX, then adds none. */
+    default boolean makesBeans() {
+        return false;
+    }
+
     /** Adds a value that can increase and decrease. */
     default void gauge(MetricName name, long value) {
         put(new Metric(name, value, false));

@@ -117,6 +117,7 @@ final class AccessRules {
             case CREATE_ACLS, DELETE_ACLS, ALTER_USER_SCRAM_CREDENTIALS -> cluster(ALTER);
             case ELECT_LEADERS, ALTER_PARTITION_REASSIGNMENTS, UNREGISTER_BROKER, UPDATE_FEATURES -> cluster(ALTER);
             case LIST_CONFIG_RESOURCES, DESCRIBE_CLIENT_QUOTAS -> cluster(DESCRIBE_CONFIGS);
+            case ENVELOPE -> cluster(CLUSTER_ACTION);
             case ALTER_CLIENT_QUOTAS -> cluster(ALTER_CONFIGS);
 
             default -> ofShareGroups(api);

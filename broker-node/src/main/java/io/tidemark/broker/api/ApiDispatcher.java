@@ -1,5 +1,6 @@
 package io.tidemark.broker.api;
 
+import com.google.common.collect.Sets;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.net.CallHandler;
 import io.tidemark.broker.security.access.Authorization;
@@ -152,9 +153,10 @@ public final class ApiDispatcher implements CallHandler {
     }
 
     private ApiVersionsResponse versions(int metadataLevel, boolean alterFeatureLevel0) {
+        // Only brokers send an Envelope, and they learn from the metadata who reads it.
+        Set<ApiKeys> shown = Sets.difference(handlers.keySet(), Set.of(ApiKeys.ENVELOPE));
         ApiVersionsResponse.Builder response = new ApiVersionsResponse.Builder()
-                .setApiVersions(
-                        ApiVersionsResponse.collectApis(ApiMessageType.ListenerType.BROKER, handlers.keySet(), false))
+                .setApiVersions(ApiVersionsResponse.collectApis(ApiMessageType.ListenerType.BROKER, shown, false))
                 .setAlterFeatureLevel0(alterFeatureLevel0);
         features.tell(response, metadataLevel);
         return response.build();

@@ -11,6 +11,7 @@ import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.disk.NativeLibraries;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.QuorumRpc;
+import io.tidemark.console.cluster.Backend;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.node.NodeDirectory;
@@ -45,6 +46,7 @@ public final class Broker {
     private final BrokerThreads threads;
     private final QuorumWiring quorum;
     private final LoopWiring loops;
+    private final ConsoleWiring console;
     private final List<Endpoint> endpoints;
     private volatile long brokerEpoch = -1;
     private volatile boolean stopping;
@@ -118,12 +120,25 @@ public final class Broker {
         parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators));
         parts.add(new TelemetryWiring(broker));
+        parts.add(new FigureWiring(broker, partitions, coordinators.groups(), network));
         parts.add(new PageWiring(
                 broker,
                 storage.room(),
                 partitions,
                 coordinators.watch(),
                 coordinators.shares().watch()));
+        this.console = parts.add(new ConsoleWiring(
+                broker,
+                secured,
+                () -> new Backend(
+                        broker.id(),
+                        broker.image(),
+                        health.departures(),
+                        access.authorization(),
+                        network.relay("console-users", partitions),
+                        network.relay("console", partitions),
+                        quorum.link(),
+                        link)));
         parts.add(new InService(broker, threads, quorum, partitions, heartbeats, health.machine()));
 
         loops.join(network);
@@ -131,7 +146,7 @@ public final class Broker {
                 .features(new ClusterFeatures(
                         config.transactions().version(),
                         coordinators.shares().context().settings().version()));
-        parts.register(new Registry(apis, health, jobs));
+        parts.register(new Registry(apis, health, jobs, network.reception()));
         this.endpoints = network.bind(quotas.around(interference.around(apis.build())));
     }
 
@@ -174,6 +189,11 @@ public final class Broker {
     /** Returns the port of the health server, -1 if there is none. */
     int healthPort() {
         return health.port();
+    }
+
+    /** Returns the address of the web console; null if there is none. */
+    String console() {
+        return console.address();
     }
 
     QuorumPort controllers() {

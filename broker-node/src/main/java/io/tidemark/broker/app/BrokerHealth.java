@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -54,6 +55,7 @@ final class BrokerHealth {
     private final HealthServer server;
 
     private final boolean owned;
+    private final Map<String, Page> pages = new ConcurrentHashMap<>();
     private final RecoveryProgress recovery = new RecoveryProgress();
     private final SessionWatch session;
     private final MetadataWatch metadata = new MetadataWatch();
@@ -99,8 +101,14 @@ final class BrokerHealth {
         }
     }
 
-    /** Adds a page or replaces it, unless there is no health port. */
+    /** Returns the text of a page that was added. Without a health port it lacks the lines of other sources. */
+    String text(String path) {
+        return (server == null ? pages.get(path).answer(Map.of()) : server.page(path, Map.of())).body();
+    }
+
+    /** Adds a page or replaces it. */
     void add(String path, Page page) {
+        pages.put(path, page);
         if (server != null) {
             server.add(path, page);
         }

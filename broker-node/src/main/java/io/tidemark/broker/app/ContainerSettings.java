@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.config.ConfigException;
+import io.tidemark.config.ConsoleConfig;
 import io.tidemark.config.SavedText;
 import io.tidemark.config.Variables;
 import java.io.IOException;
@@ -27,6 +28,7 @@ record ContainerSettings(Map<String, String> values, Map<String, String> variabl
 
     private static final Pattern NO_KEY =
             Pattern.compile("KAFKA_(.*OPTS|VERSION|HOME|DEBUG|CLUSTER_ID|JMX_.*|(TOOLS_)?LOG4J_.*)");
+    private static final Pattern ON_LOOPBACK = Pattern.compile("(?i)([\\w-]+)://(localhost:|127\\.|\\[::1])");
     private static final Pattern SECRET =
             Pattern.compile("((?:listener\\.name\\.[^.]+\\.)?ssl\\.\\w+)\\.(filename|credentials)");
 
@@ -109,5 +111,17 @@ record ContainerSettings(Map<String, String> values, Map<String, String> variabl
             defaults.remove("log.dirs");
             defaults.forEach(values::putIfAbsent);
         }
+        if (values.getOrDefault("process.roles", "broker").contains("broker") && !hasPrivateListener()) {
+            values.putIfAbsent(ConsoleConfig.HOST, "0.0.0.0");
+        }
+    }
+
+    /** The console must not offer the rights of a listener that only this container can reach. */
+    private boolean hasPrivateListener() {
+        String controllers = values.getOrDefault("controller.listener.names", "");
+        return ON_LOOPBACK
+                .matcher(values.getOrDefault("listeners", ""))
+                .results()
+                .anyMatch(found -> !found.group(1).equalsIgnoreCase(controllers));
     }
 }

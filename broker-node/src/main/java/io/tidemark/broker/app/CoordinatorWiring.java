@@ -88,6 +88,10 @@ final class CoordinatorWiring implements Part {
         shares.states().hosted().close();
     }
 
+    Groups groups() {
+        return groups;
+    }
+
     GroupConfigs groupConfigs() {
         return groups.configs();
     }

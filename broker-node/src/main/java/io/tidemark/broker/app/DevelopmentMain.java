@@ -45,7 +45,7 @@ public final class DevelopmentMain {
         Threads.daemon("native-libraries").newThread(NativeLibraries::loadEarly).start();
         StandaloneMain.main(new String[] {file.toString()});
         System.out.println("clients connect to 127.0.0.1:" + arguments[1] + "; data and logs are in " + file.getParent()
-                + "; Ctrl-C stops the node");
+                + "; 'tidemark console' prints the console's address; Ctrl-C stops the node");
     }
 
     private static Map<String, String> settings(Path template, int port, Path directory) throws IOException {

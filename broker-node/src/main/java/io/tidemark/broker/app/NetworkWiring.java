@@ -2,11 +2,21 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.LoginApis;
 import io.tidemark.broker.net.CallHandler;
+import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.NetServer;
+import io.tidemark.broker.net.peer.PeerLink;
+import io.tidemark.broker.net.peer.PeerLinks;
 import io.tidemark.broker.net.peer.PeerSecurity;
+import io.tidemark.broker.net.relay.Envelopes;
+import io.tidemark.broker.net.relay.Reception;
+import io.tidemark.broker.net.relay.Relay;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.metadata.Endpoint;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +28,7 @@ final class NetworkWiring implements Part {
     private final BrokerContext broker;
     private final SecuredListeners secured;
     private final NetServer server;
+    private final Reception reception;
 
     NetworkWiring(BrokerContext broker, SecuredListeners secured) {
         this.broker = broker;
@@ -27,11 +38,16 @@ final class NetworkWiring implements Part {
                     LOG.error("a network event loop failed", failure);
                     broker.fatal().accept("a network event loop failed: " + failure);
                 });
+        this.reception = new Reception(
+                server,
+                new Envelopes(listener -> secured.of(listener).map(ListenerSecurity::principals)),
+                broker.config().listeners().interBrokerName());
     }
 
     @Override
     public void register(Registry registry) {
         LoginApis.register(registry.apis());
+        registry.apis().register(ApiKeys.ENVELOPE, reception::open);
         registry.health().counts(server::connectionsByListener);
         registry.jobs().every(KEEP_ROOM_MS, "count the free file descriptors", this::keepRoom);
     }
@@ -39,6 +55,7 @@ final class NetworkWiring implements Part {
     /** Opens the listeners; see {@link BoundListeners#bind}. */
     List<Endpoint> bind(CallHandler apis) throws IOException {
         keepRoom();
+        reception.serve(apis);
         return BoundListeners.bind(server, broker.config().listeners(), secured, apis);
     }
 
@@ -59,5 +76,18 @@ final class NetworkWiring implements Part {
     /** Returns the security of connections to other brokers. */
     PeerSecurity peers() {
         return secured.peers();
+    }
+
+    Reception reception() {
+        return reception;
+    }
+
+    /** Returns a relay with connections of its own, which it opens when it needs them. */
+    Relay relay(String purpose, Partitions partitions) {
+        PartitionLoop loop = partitions.loop(0);
+        BiFunction<PartitionLoop, Endpoint, PeerLink> open = TransactionWiring.peers(broker.config(), purpose, this);
+        PeerLinks links = new PeerLinks(
+                broker.image(), broker.config().listeners().interBrokerName(), endpoint -> open.apply(loop, endpoint));
+        return new Relay(broker.id(), broker.image(), reception, loop::post, links);
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.broker.app;
 
-import io.tidemark.config.HealthConfig;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.BrokerState;
@@ -16,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Finds the nodes of a cluster from the file of one of them: it asks the controllers that the file names. */
@@ -95,12 +95,14 @@ final class NodeFileCluster {
     }
 
     private void addOwn(Map<Integer, QuorumVoter> ports) {
-        HealthConfig health = node.health();
-        if (health.port() > 0) {
-            ports.putIfAbsent(
-                    node.nodeId(),
-                    new QuorumVoter(
-                            node.nodeId(), health.host().isEmpty() ? "localhost" : health.host(), health.port()));
-        }
+        healthOf(node).ifPresent(own -> ports.putIfAbsent(own.id(), own));
+    }
+
+    /** Returns nothing unless the node has a fixed health port. */
+    static Optional<QuorumVoter> healthOf(NodeConfig node) {
+        return Optional.of(node.health())
+                .filter(health -> health.port() > 0)
+                .map(health -> new QuorumVoter(
+                        node.nodeId(), health.host().isEmpty() ? "localhost" : health.host(), health.port()));
     }
 }

@@ -1,11 +1,13 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.health.ConsoleMain;
 import io.tidemark.broker.health.WhyMain;
 import io.tidemark.config.HealthConfig;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.node.FileWarnings;
+import io.tidemark.node.HttpProbe;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.status.StatusMain;
 import io.tidemark.tls.Operator;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -114,6 +117,20 @@ public final class NodeFileMain {
         }
         return WhyMain.run(
                 System.out, "--brokers", list(brokers), "--json=" + json, "--", partition.group(1), partition.group(2));
+    }
+
+    @Command(name = "console", description = "Prints the address of this broker's web console.")
+    int console() throws IOException, InterruptedException {
+        node = NodeConfig.load(file);
+        Operator.actAs(file, node);
+        QuorumVoter own = NodeFileCluster.healthOf(node)
+                .filter(port -> node.broker().isPresent() && !healthIsClosed())
+                .orElseThrow(
+                        () -> new IOException(
+                                "this needs the file of a broker whose health port answers; the broker's log names its console too"));
+        Optional<HttpProbe.Reply> found = ConsoleMain.find(List.of(own));
+        found.ifPresent(reply -> System.out.print(reply.body()));
+        return found.isPresent() ? 0 : 1;
     }
 
     private NodeFileCluster find() throws IOException, InterruptedException {

@@ -11,6 +11,7 @@ import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.config.BrokerConfig;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Serves {@code /why} and {@code /warnings}, which combine the state of several parts. */
@@ -23,17 +24,17 @@ record PageWiring(
         BrokerHealth health = registry.health();
         SetAsideReport setAside = new SetAsideReport(new SetAsideRecords(RealDisk.readOnly(), config.directory()));
         health.problems(setAside::problems);
-        health.add(
-                WhyPage.PATH,
-                new WhyPage(
-                        broker.id(),
-                        broker.image(),
-                        partitions,
-                        health.departures(),
-                        health.machine(),
-                        coordinators,
-                        queues,
-                        setAside));
+        WhyPage why = new WhyPage(
+                broker.id(),
+                broker.image(),
+                partitions,
+                health.departures(),
+                health.machine(),
+                coordinators,
+                queues,
+                setAside);
+        health.add(WhyPage.PATH, why);
+        registry.questions().answer(WhyPage.QUESTION, wanted -> CompletableFuture.completedFuture(why.tell(wanted)));
         health.add(
                 "/warnings",
                 new WarningsPage(

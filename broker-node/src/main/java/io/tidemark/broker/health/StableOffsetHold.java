@@ -16,7 +16,7 @@ import java.util.function.LongFunction;
  * @param open the number of open transactions
  * @param oldest the oldest of them; null if none is open, and markers wait for their replication
  */
-record StableOffsetHold(long stableOffset, int open, Oldest oldest) {
+public record StableOffsetHold(long stableOffset, int open, Oldest oldest) {
     /** @param lastWriteMs the timestamp of the transaction's last batch, which its producer has set */
     record Oldest(Producer producer, long firstOffset, long lastWriteMs) {}
 
@@ -36,6 +36,16 @@ record StableOffsetHold(long stableOffset, int open, Oldest oldest) {
         return new StableOffsetHold(host.stableOffset(), open.size(), holds ? open.get(0) : null);
     }
 
+    /** Names the transaction that holds the offset; null if none does. Called on the partition loop only. */
+    public static String holder(PartitionHost host) {
+        StableOffsetHold hold = of(host);
+        return hold == null || hold.oldest == null ? null : hold.transaction();
+    }
+
+    private String transaction() {
+        return "the transaction of " + oldest.producer() + ", open since offset " + oldest.firstOffset();
+    }
+
     /** @param coordinators returns the partition of a producer id's coordinator, or null */
     String words(LongFunction<PartitionState> coordinators, long wallClockMs) {
         String held = "the last stable offset is " + stableOffset + ", and read_committed consumers wait there for ";
@@ -43,7 +53,7 @@ record StableOffsetHold(long stableOffset, int open, Oldest oldest) {
             return held + "the replication of a marker";
         }
         PartitionState coordinator = coordinators.apply(oldest.producer().id());
-        return held + "the transaction of " + oldest.producer() + ", open since offset " + oldest.firstOffset()
+        return held + transaction()
                 + ", last write " + ExplanationText.time(Math.max(0, wallClockMs - oldest.lastWriteMs())) + " ago"
                 + (open > 1 ? " (" + open + " transactions are open)" : "") + "; " + place(coordinator);
     }

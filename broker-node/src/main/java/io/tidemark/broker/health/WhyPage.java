@@ -1,7 +1,9 @@
 package io.tidemark.broker.health;
 
+import com.google.common.collect.Maps;
 import io.tidemark.broker.core.transaction.Answer;
 import io.tidemark.broker.core.transaction.TransactionPartition;
+import io.tidemark.broker.net.relay.Question;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -15,10 +17,13 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.Page;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * {@code /why?topic=T&partition=N[&format=json]}: explains the state of a partition as this broker knows it (B11). The
@@ -27,6 +32,23 @@ import java.util.function.Supplier;
 public final class WhyPage implements Page {
     public static final String PATH = "/why";
     public static final String ROLE = "Tidemark-Role";
+
+    public static final Question<Wanted, Told> QUESTION = new Question<>(-5, Wanted.class, Told.class);
+
+    /** A console's question about a partition. */
+    public record Wanted(String topic, int partition) {}
+
+    /** The text of the page, in the parts that need different rights: by transactional id, and by share group. */
+    public record Told(String role, String text, Map<String, String> transactions, Map<String, String> shareGroups) {
+        /** Joins the parts that the reader may see. */
+        public String words(Predicate<String> transactionalId, Predicate<String> group) {
+            return text
+                    + String.join(
+                            "",
+                            Maps.filterKeys(transactions, transactionalId::test).values())
+                    + String.join("", Maps.filterKeys(shareGroups, group::test).values());
+        }
+    }
 
     private static final long PATIENCE_MS = 5_000;
 
@@ -66,40 +88,75 @@ public final class WhyPage implements Page {
         if (topic.isEmpty() || partition < 0) {
             return Answer.text(400, "usage: " + PATH + "?topic=TOPIC&partition=NUMBER[&format=json]\n");
         }
-        boolean json = "json".equals(query.get("format"));
+        if ("json".equals(query.get("format"))) {
+            return json(topic, partition);
+        }
+        Told told = tell(new Wanted(topic, partition));
+        return Answer.text(told.role().equals("unknown") ? 404 : 200, told.words(any -> true, any -> true))
+                .with(ROLE, told.role());
+    }
+
+    private Answer json(String topic, int partition) {
         ClusterImage cluster = image.get();
-        TopicState known = cluster.topic(topic);
-        PartitionState state = known == null ? null : known.partition(partition);
-        String name = topic + "-" + partition;
+        PartitionState state = find(cluster, topic, partition);
         if (state == null) {
-            return (json
-                            ? Answer.json(404, ExplanationJson.unknown(topic, partition, brokerId))
-                            : Answer.text(
-                                    404, name + " on broker " + brokerId + ": the partition is not in its metadata\n"))
+            return Answer.json(404, ExplanationJson.unknown(topic, partition, brokerId))
                     .with(ROLE, "unknown");
         }
         Standing standing = standing(state.id());
-        List<CoordinatedTransaction> coordinated =
-                coordinators.with(new TransactionPartition(topic, state.id()), PATIENCE_MS);
-        List<QueueExplanation> shared = queues.of(state.id(), PATIENCE_MS);
-        String role = standing == null ? "none" : standing.role();
-        if (json) {
-            Map<String, Object> facts = facts(topic, state, standing, departures.in(cluster));
-            facts.put(
-                    "coordinates",
-                    coordinated.stream().map(CoordinatedTransaction::json).toList());
-            facts.put("setAside", setAside.json(new LogName(topic, partition)));
-            facts.put("shareGroups", shared.stream().map(QueueExplanation::json).toList());
-            return Answer.json(200, facts).with(ROLE, role);
+        Map<String, Object> facts = facts(topic, state, standing, departures.in(cluster));
+        facts.put(
+                "coordinates",
+                coordinated(topic, state).stream()
+                        .map(CoordinatedTransaction::json)
+                        .toList());
+        facts.put("setAside", setAside.json(new LogName(topic, partition)));
+        facts.put(
+                "shareGroups",
+                queues.of(state.id(), PATIENCE_MS).stream()
+                        .map(QueueExplanation::json)
+                        .toList());
+        return Answer.json(200, facts).with(ROLE, role(standing));
+    }
+
+    public Told tell(Wanted wanted) {
+        ClusterImage cluster = image.get();
+        PartitionState state = find(cluster, wanted.topic(), wanted.partition());
+        String name = wanted.topic() + "-" + wanted.partition();
+        if (state == null) {
+            return new Told(
+                    "unknown",
+                    name + " on broker " + brokerId + ": the partition is not in its metadata\n",
+                    Map.of(),
+                    Map.of());
         }
-        StringBuilder text = new StringBuilder(words(name, state, standing, departures.in(cluster)));
-        setAside.words(new LogName(topic, partition))
-                .forEach(line -> text.append("  ").append(line).append('\n'));
-        coordinated.forEach(
-                one -> text.append("  as coordinator: ").append(one.words()).append('\n'));
-        shared.forEach(group ->
-                group.words().forEach(line -> text.append("  ").append(line).append('\n')));
-        return Answer.text(200, text.toString()).with(ROLE, role);
+        Standing standing = standing(state.id());
+        Map<String, String> transactions = new LinkedHashMap<>();
+        coordinated(wanted.topic(), state)
+                .forEach(one -> transactions.put(one.id(), "  as coordinator: " + one.words() + "\n"));
+        Map<String, String> groups = new LinkedHashMap<>();
+        queues.of(state.id(), PATIENCE_MS)
+                .forEach(queue -> groups.put(queue.view().group(), indented(queue.words())));
+        String text = words(name, state, standing, departures.in(cluster))
+                + indented(setAside.words(new LogName(wanted.topic(), wanted.partition())));
+        return new Told(role(standing), text, transactions, groups);
+    }
+
+    private static PartitionState find(ClusterImage cluster, String topic, int partition) {
+        TopicState known = cluster.topic(topic);
+        return known == null ? null : known.partition(partition);
+    }
+
+    private List<CoordinatedTransaction> coordinated(String topic, PartitionState state) {
+        return coordinators.with(new TransactionPartition(topic, state.id()), PATIENCE_MS);
+    }
+
+    private static String role(Standing standing) {
+        return standing == null ? "none" : standing.role();
+    }
+
+    private static String indented(List<String> lines) {
+        return lines.stream().map(line -> "  " + line + "\n").collect(Collectors.joining());
     }
 
     private Map<String, Object> facts(String topic, PartitionState state, Standing standing, Absences absences) {

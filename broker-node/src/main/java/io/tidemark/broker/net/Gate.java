@@ -14,7 +14,6 @@ import io.tidemark.tls.NodeName;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
-import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
@@ -176,7 +175,7 @@ final class Gate extends ChannelInboundHandlerAdapter {
             awaitLogin(session, listener.deadlines.loginMs() - usedMs);
             return;
         }
-        NodeName node = node(PeerCertificates.chain(session));
+        NodeName node = listener.node(session);
         if (node == null || node.role() == NodeName.Role.OPERATOR) {
             name(new SslAuthenticationContext(session, address, listener.values.name()));
         } else if (node.role() == NodeName.Role.BROKER) {
@@ -184,15 +183,6 @@ final class Gate extends ChannelInboundHandlerAdapter {
         } else {
             strangers.remove(context.channel());
         }
-    }
-
-    /** Returns null unless the nodes' issuer has given the client a role (U4.5). */
-    private NodeName node(X509Certificate[] chain) {
-        return chain.length == 0 || !listener.interBroker
-                ? null
-                : NodeName.of(chain[0], listener.values.text("ssl.principal.mapping.rules"))
-                        .filter(name -> listener.ofANode.test(chain))
-                        .orElse(null);
     }
 
     private void name(AuthenticationContext client) {

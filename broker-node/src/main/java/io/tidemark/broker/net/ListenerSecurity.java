@@ -4,9 +4,13 @@ import io.tidemark.broker.security.login.ListenerValues;
 import io.tidemark.broker.security.login.Logins;
 import io.tidemark.broker.security.login.Principals;
 import io.tidemark.node.MetricSource;
+import io.tidemark.tls.NodeName;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 
 /** Holds what all connections of a listener share for their encryption and authentication (U1.1). Thread-safe. */
 public final class ListenerSecurity {
@@ -67,5 +71,33 @@ public final class ListenerSecurity {
 
     public MetricSource metrics() {
         return counts;
+    }
+
+    public Principals principals() {
+        return principals;
+    }
+
+    /** Empty without SASL. */
+    public Optional<Logins> logins() {
+        return Optional.ofNullable(logins);
+    }
+
+    public List<String> mechanisms() {
+        return values.mechanisms();
+    }
+
+    /** Empty without TLS. */
+    public Optional<TlsEngines> tls() {
+        return Optional.ofNullable(tls);
+    }
+
+    /** Returns null unless the nodes' issuer has given the client a role (U4.5). */
+    public NodeName node(SSLSession session) {
+        X509Certificate[] chain = PeerCertificates.chain(session);
+        return chain.length == 0 || !interBroker
+                ? null
+                : NodeName.of(chain[0], values.text("ssl.principal.mapping.rules"))
+                        .filter(name -> ofANode.test(chain))
+                        .orElse(null);
     }
 }

@@ -28,12 +28,15 @@ import io.tidemark.node.Complaints;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -96,8 +99,7 @@ public final class NetServer implements AutoCloseable {
         this.budget = new FrameBudget(frameBytes);
         this.admission = new Admission(limits, complaints, this::closeSilentOne, this::closeIdleOnes);
         this.strangers = new Strangers(admission::most);
-        IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        this.group = new MultiThreadIoEventLoopGroup(settings.loops(), new DefaultThreadFactory("loop"), io);
+        this.group = new MultiThreadIoEventLoopGroup(settings.loops(), new DefaultThreadFactory("loop"), transport());
         for (EventExecutor executor : group) {
             LoopHost host = new LoopHost((EventLoop) executor, loops.size(), onLoopFailure);
             hosts.put(executor, host);
@@ -261,6 +263,22 @@ public final class NetServer implements AutoCloseable {
         }
     }
 
+    /**
+     * Handles a request as if the caller had sent it, and completes with the response. Both have their header, and no
+     * length. May be called on any thread.
+     */
+    public CompletableFuture<ByteBuffer> relay(Caller caller, ByteBuffer request, CallHandler handler) {
+        Executor threads = workers.of(
+                request.getShort(request.position()), request.remaining(), caller.listener(), caller.principal());
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(frame -> RelayedCall.handle(caller, frame, threads, handler), threads);
+    }
+
+    /** The threads that handle the requests of administrators. */
+    public Executor workers() {
+        return workers.others();
+    }
+
     /** The {@link Call#connectionId} of the connection that was accepted last. */
     public long newestConnection() {
         return connectionIds.get();
@@ -299,7 +317,12 @@ public final class NetServer implements AutoCloseable {
         group.shutdownGracefully(0, 3, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
     }
 
-    private static Class<? extends ServerChannel> serverChannel() {
+    /** The transport for event loops: epoll where there is one. */
+    public static IoHandlerFactory transport() {
+        return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    }
+
+    public static Class<? extends ServerChannel> serverChannel() {
         return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 

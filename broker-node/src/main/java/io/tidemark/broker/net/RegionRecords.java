@@ -1,8 +1,12 @@
 package io.tidemark.broker.net;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Records of a Fetch response that stay in their files until they are written to the socket. {@link Call#respond} takes
@@ -28,6 +32,16 @@ public final class RegionRecords implements BaseRecords {
 
     List<RegionSource> regions() {
         return regions;
+    }
+
+    /** Blocking: reads the records to the heap. */
+    MemoryRecords copy() throws IOException {
+        ByteBuffer copy = ByteBuffer.allocate(bytes);
+        for (RegionSource region : regions) {
+            copy.limit(copy.position() + region.length());
+            Utils.readFullyOrFail(region.channel(), copy, region.position(), "records");
+        }
+        return MemoryRecords.readableRecords(copy.flip());
     }
 
     /** Releases the regions without sending them. */

@@ -54,7 +54,7 @@ final class RequestMemory {
 
     private void allocateOnWorker(Supplier<ByteBuf> allocation) {
         connection.holdBack();
-        connection.workers().allocations().execute(() -> {
+        connection.workers().others().execute(() -> {
             try {
                 ByteBuf larger = allocation.get();
                 connection.later(() -> {

@@ -89,8 +89,8 @@ final class RequestWorkers implements AutoCloseable {
         return batches;
     }
 
-    /** The threads that allocate the buffers of very large requests. */
-    Executor allocations() {
+    /** The threads for rare work, such as allocating the buffer of a very large request. */
+    Executor others() {
         return others;
     }
 

@@ -221,7 +221,7 @@ public final class TlsEngines implements AutoCloseable {
      *
      * @param hello the client's first message
      */
-    synchronized SslHandler accept(Channel channel, String host, int port, ByteBuf hello) {
+    public synchronized SslHandler accept(Channel channel, String host, int port, ByteBuf hello) {
         KeyMaterial material = contexts.stores();
         channel.attr(PeerCertificates.STORES).set(material);
         SslHandler handler = material.plugIn() == null

@@ -79,7 +79,7 @@ final class Read extends Work {
     @Override
     public ReplicaEvent run() {
         if (verdict == null) {
-            partition.countForTopic(Counted.FETCH_REQUESTS, 1);
+            partition.countForTopic(Counted.FETCH_REQUESTS, sink.isFetch() ? 1 : 0);
             Effects effects = new Effects();
             verdict = partition.replica().read(partition.loop().now(), fetch, effects);
             partition.want(effects);
@@ -284,7 +284,7 @@ final class Read extends Work {
     /** Tells the sink why nothing is read. */
     private void turnAway() {
         if (verdict instanceof ReadVerdict.Refused refused) {
-            partition.countForTopic(Counted.FAILED_FETCHES, 1);
+            partition.countForTopic(Counted.FAILED_FETCHES, sink.isFetch() ? 1 : 0);
             sink.refused(refused.error(), refused.highWatermark(), refused.logStart());
         } else if (verdict instanceof ReadVerdict.Diverges diverges) {
             sink.diverges(diverges.epoch(), diverges.endOffset(), diverges.highWatermark(), diverges.logStart());

@@ -16,6 +16,11 @@ public interface ReadSink {
         return true;
     }
 
+    /** False for a read that no client has asked for, which the metrics of fetches leave out. */
+    default boolean isFetch() {
+        return true;
+    }
+
     /** Called before {@link #read} if another replica reads a compacted log. */
     default void compacted(CompactedTo told) {}
 

@@ -61,13 +61,22 @@ final class Layout implements AutoCloseable {
         }
         // These save time. Leaders stay where a test has put them.
         settings.putAll(Map.of(
-                "offsets.topic.num.partitions", "3",
-                "transaction.state.log.num.partitions", "3",
-                "group.initial.rebalance.delay.ms", "0",
-                "broker.warm.up.max.ms", "0",
-                "num.network.threads", "1",
-                "auto.leader.rebalance.enable", "false",
-                "health.port", "-1"));
+                "offsets.topic.num.partitions",
+                "3",
+                "transaction.state.log.num.partitions",
+                "3",
+                "group.initial.rebalance.delay.ms",
+                "0",
+                "broker.warm.up.max.ms",
+                "0",
+                "num.network.threads",
+                "1",
+                "auto.leader.rebalance.enable",
+                "false",
+                "health.port",
+                "-1",
+                "console.port",
+                "-1"));
         pairs(given).forEach((key, value) -> {
             if (FIXED.matcher(key).matches() || !KnownKeys.contains(key)) {
                 throw new IllegalArgumentException(

@@ -145,6 +145,8 @@ public final class BrokerCluster implements AutoCloseable {
                 "advertised.listeners",
                 listener,
                 "health.port",
+                "0",
+                "console.port",
                 "0"));
         properties.putAll(extra);
         properties.putAll(own.apply(id));
@@ -169,6 +171,11 @@ public final class BrokerCluster implements AutoCloseable {
         PartitionId replica = partition(topic, partition).id();
         PartitionLoop loop = brokers.get(id).partitions().loopOf(replica);
         loop.post(() -> work.accept(loop.host(replica)));
+    }
+
+    /** Returns the address of a broker's console. */
+    String console(int id) {
+        return brokers.get(id).console();
     }
 
     /** Returns the health port of a broker. */

@@ -102,7 +102,7 @@ final class Prometheus implements AutoCloseable {
                 .until(() -> query("min(count_over_time(up[1h])) >= " + count).size() == 1);
     }
 
-    private JsonNode query(String query) {
+    JsonNode query(String query) {
         return json("/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8))
                 .path("data")
                 .path("result");

@@ -3,6 +3,8 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.broker.TestSoftware;
 import io.tidemark.node.HealthServer;
 import io.tidemark.quorum.FreePorts;
@@ -27,8 +29,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -142,6 +147,8 @@ class PrometheusAlertsTest {
         twoBrokersAreDown();
         theFollowerOfADeadLeaderReturns();
         allBrokersAreBack();
+        aGroupFallsBehind();
+        everyPanelOfTheDashboardHasData();
         aReplicaFails();
         aBrokerIsBusy();
         anEntryOfTheMetadataLogIsVoid();
@@ -186,6 +193,41 @@ class PrometheusAlertsTest {
         Awaitility.await("no alert")
                 .atMost(BrokerCluster.PATIENCE)
                 .untilAsserted(() -> assertThat(prometheus.firing()).isEmpty());
+    }
+
+    /** The records are six days old, of the seven that the topic keeps. */
+    private void aGroupFallsBehind() throws Exception {
+        GroupClients.createTopic(cluster, "old", 1, 1);
+        TopicPartition old = new TopicPartition("old", 0);
+        try (Admin admin = GroupClients.admin(cluster);
+                KafkaProducer<String, String> producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", cluster.bootstrap()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            for (int i = 0; i < 2; i++) {
+                producer.send(new ProducerRecord<>(
+                                "old", 0, System.currentTimeMillis() - TimeUnit.DAYS.toMillis(6), "", ""))
+                        .get();
+            }
+            admin.alterConsumerGroupOffsets("billing", Map.of(old, new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            admin.deleteRecords(Map.of(old, RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+        }
+        expect("TidemarkGroupLags", "TidemarkRetentionReachesGroup", "TidemarkGroupLostRecords");
+    }
+
+    private void everyPanelOfTheDashboardHasData() throws IOException {
+        JsonNode dashboard = new ObjectMapper()
+                .readTree(Path.of("..", "config", "grafana.json").toFile());
+        assertThat(dashboard.findValuesAsText("expr"))
+                .hasSameSizeAs(dashboard.path("panels"))
+                .allSatisfy(query -> assertThat(prometheus.query(query.replace("$job", "tidemark")
+                                .replaceAll("\\$(group|topic)", ".+")
+                                .replace("$__rate_interval", "1m")))
+                        .isNotEmpty());
     }
 
     private void aReplicaFails() {

@@ -20,6 +20,8 @@ final class CauseWords {
     /** Separates the reasons of different partitions, and the count of omitted ones at the end. */
     private static final Pattern NEXT_PARTITION = Pattern.compile("; (?=[A-Za-z0-9_-]{22}-\\d+[ :]|and \\d+ more)");
 
+    static final String NO_REASON = " requested a change";
+
     private CauseWords() {}
 
     /** Describes the reason for what happened to one partition. */
@@ -121,10 +123,10 @@ final class CauseWords {
         for (String reason : NEXT_PARTITION.split(cause.reason())) {
             if (reason.startsWith(partition + " ISR ")) {
                 int words = reason.indexOf("]: ", reason.indexOf(" -> "));
-                return words < 0 ? who + " requested a change" : who + ": " + reason.substring(words + 3);
+                return words < 0 ? who + NO_REASON : who + ": " + reason.substring(words + 3);
             }
         }
-        return who + " requested a change";
+        return who + NO_REASON;
     }
 
     /** Returns the id of the partition if the record gives or ends a {@link RepairOrder}, or else "". */

@@ -35,22 +35,26 @@ final class EventWords {
 
     /** Returns the sentence, or null if the entry changed nothing of interest. */
     String sentence() {
-        MetadataEntry entry = step.entry();
         List<String> changes = changes();
-        String what = switch (entry.cause().kind()) {
+        String what = cause();
+        if (what == null || changes.isEmpty() && (what.isEmpty() || topic != null && !namesTopic())) {
+            return null;
+        }
+        return what + (what.isEmpty() || changes.isEmpty() ? "" : "; ") + String.join("; ", changes);
+    }
+
+    /** Returns the first half of the sentence: empty if each partition has a reason of its own, null for routine. */
+    String cause() {
+        MetadataEntry.Cause cause = step.entry().cause();
+        return switch (cause.kind()) {
             case "AllocateProducerIds", "NoOp" -> null;
             case "CreateTopics" -> topics(" created by ", true);
             case "DeleteTopics" -> topics(" deleted by ", false);
             case "CreatePartitions" -> topics(" extended by ", true);
-            // Each partition has a reason of its own.
-            case "AlterPartition" -> changes.isEmpty() ? null : "";
-            case "RegisterBroker", "UnfenceBroker" -> broker(entry.cause().brokerId());
+            case "AlterPartition" -> "";
+            case "RegisterBroker", "UnfenceBroker" -> broker(cause.brokerId());
             default -> reason();
         };
-        if (what == null || topic != null && changes.isEmpty() && !namesTopic()) {
-            return null;
-        }
-        return what + (what.isEmpty() || changes.isEmpty() ? "" : "; ") + String.join("; ", changes);
     }
 
     private String reason() {
@@ -101,14 +105,14 @@ final class EventWords {
     }
 
     /** A partition that the entry changed. */
-    private record Changed(String name, PartitionState before, PartitionState after) {
+    record Changed(String name, PartitionState before, PartitionState after) {
         boolean movesLeader() {
             return before.leader() != after.leader();
         }
     }
 
-    /** Describes some of the changed partitions, first those with another leader, and counts the others. */
-    private List<String> changes() {
+    /** Returns the changed partitions, first those with another leader. */
+    List<Changed> changed() {
         Set<PartitionId> ids = new LinkedHashSet<>();
         for (MetadataRecord record : step.entry().records()) {
             if (record instanceof MetadataRecord.PartitionChanged changed) {
@@ -124,6 +128,12 @@ final class EventWords {
             }
         }
         all.sort(Comparator.comparing(Changed::movesLeader).reversed().thenComparing(Changed::name));
+        return all;
+    }
+
+    /** Describes some of the changed partitions, and counts the others. */
+    private List<String> changes() {
+        List<Changed> all = changed();
         List<String> changes = new ArrayList<>();
         for (Changed changed : all.subList(0, Math.min(SHOWN, all.size()))) {
             changes.add(changed.name() + ": " + reason(changed.after().id())

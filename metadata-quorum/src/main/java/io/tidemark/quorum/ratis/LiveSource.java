@@ -13,9 +13,11 @@ import io.tidemark.model.metadata.QuorumQuery.StoredEntry;
 import io.tidemark.quorum.files.Finding;
 import io.tidemark.quorum.files.MetadataSource;
 import io.tidemark.quorum.files.RawEntry;
+import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -94,11 +96,26 @@ public final class LiveSource implements MetadataSource {
         return opened(client, own.rpc(), finding -> {});
     }
 
+    /** Connects a broker to a controller. Throws like {@link #ofPeer}. */
+    public static LiveSource ofBroker(
+            QuorumVoter controller, String clusterId, QuorumRpc rpc, Optional<NodeIdentity> identity, long timeoutMs)
+            throws IOException {
+        return opened(
+                new ControllerClient(controller, List.of(controller), clusterId, rpc, identity, timeoutMs),
+                rpc,
+                finding -> {});
+    }
+
+    /** Brings {@link #committed} and {@link #keyframes} up to date. */
+    public void refresh() throws IOException {
+        page(Long.MAX_VALUE);
+    }
+
     private static LiveSource opened(ControllerClient client, QuorumRpc rpc, Consumer<Finding> findings)
             throws IOException {
         LiveSource source = new LiveSource(client, rpc, findings);
         try {
-            source.page(Long.MAX_VALUE);
+            source.refresh();
             return source;
         } catch (IOException | RuntimeException e) {
             client.close();

@@ -258,10 +258,7 @@ public record ClusterStatus(
             }
         }
         if (leaderId < 0) {
-            problems.add(
-                    MissingLeader.doubt(controllers)
-                            .orElse(
-                                    "there is no active controller, so no partition can get a new leader, and no topic can change"));
+            problems.add(MissingLeader.doubt(controllers).orElse(Diagnosis.NO_CONTROLLER));
         }
         if (replicasDiverge()) {
             problems.add("controllers that have applied the same entries hold different metadata");
@@ -307,11 +304,11 @@ public record ClusterStatus(
     private List<String> minIsrWarnings() {
         return image.topics().values().stream()
                 .sorted(Comparator.comparing(TopicState::name))
-                .flatMap(topic -> minIsrWarning(topic).stream())
+                .flatMap(topic -> minIsrWarning(image, topic).stream())
                 .toList();
     }
 
-    private Optional<String> minIsrWarning(TopicState topic) {
+    static Optional<String> minIsrWarning(ClusterImage image, TopicState topic) {
         String asked = image.configs(ConfigResource.topic(topic.name())).get(ClusterImage.MIN_ISR_KEY);
         int replicas = topic.partitions().stream()
                 .mapToInt(PartitionState::targetReplicas)

@@ -15,7 +15,7 @@ public final class Absences {
      * @param departures by broker; those of brokers that are in service are ignored, and any may be missing
      * @param zone the time zone of the texts
      */
-    Absences(ClusterImage image, Map<Integer, Departure> departures, ZoneId zone) {
+    public Absences(ClusterImage image, Map<Integer, Departure> departures, ZoneId zone) {
         this.image = image;
         this.departures = Map.copyOf(departures);
         this.zone = zone;

@@ -114,6 +114,27 @@ public final class ClusterImage {
         return builder.build();
     }
 
+    /** Returns an image with nothing but the brokers of this one, for a reader that follows only their records. */
+    public ClusterImage onlyBrokers() {
+        return new ClusterImage(
+                index,
+                tip,
+                timestampMs,
+                historyId,
+                level,
+                featureLevels,
+                nextProducerId,
+                brokers,
+                EMPTY.topics,
+                EMPTY.topicIds,
+                EMPTY.configs,
+                EMPTY.byBroker,
+                EMPTY.leaderless,
+                EMPTY.reassigning,
+                EMPTY.access,
+                0);
+    }
+
     /** True if the entry takes effect on this image (chain rule). */
     public boolean chains(MetadataEntry entry) {
         return entry.basedOn() == tip;

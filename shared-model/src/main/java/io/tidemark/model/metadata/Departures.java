@@ -45,6 +45,11 @@ public final class Departures {
 
     /** Returns the absences at the time of that image, which must not be older than the entries. */
     public Absences in(ClusterImage image) {
-        return new Absences(image, last, zone);
+        return in(image, zone);
+    }
+
+    /** Like {@link #in(ClusterImage)}, for a reader in another time zone. */
+    public Absences in(ClusterImage image, ZoneId reader) {
+        return new Absences(image, last, reader);
     }
 }

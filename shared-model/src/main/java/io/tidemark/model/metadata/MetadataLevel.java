@@ -81,6 +81,9 @@ public final class MetadataLevel {
     /** Configurations of the type {@link ConfigResource.Type#CLIENT_METRICS}. */
     public static final int CLIENT_METRICS = 4;
 
+    /** Envelopes between brokers. They store nothing, so a broker receives them once it has registered with this level. */
+    public static final int ENVELOPES = 4;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level has no streams groups; null if it has. */

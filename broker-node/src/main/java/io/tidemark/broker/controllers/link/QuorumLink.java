@@ -2,6 +2,7 @@ package io.tidemark.broker.controllers.link;
 
 import io.tidemark.broker.controllers.QuorumMembership;
 import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -10,12 +11,14 @@ import io.tidemark.model.metadata.QuorumQuery.HeartbeatAnswer;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.tls.NodeIdentity;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The connection of a broker to the controllers. Commands, heartbeats and the metadata log have separate connections,
@@ -48,6 +51,13 @@ public final class QuorumLink implements QuorumPort, QuorumMembership, AutoClose
     @Override
     public CompletionStage<QuorumReply.Answer> attempt(QuorumCommand command) {
         return commands.submit(command, true);
+    }
+
+    /** The controllers that this broker knows, the one that it takes for the active one first. */
+    public List<QuorumVoter> controllers() {
+        return Stream.concat(Stream.of(leader.current()), leader.voters().stream())
+                .distinct()
+                .toList();
     }
 
     @Override

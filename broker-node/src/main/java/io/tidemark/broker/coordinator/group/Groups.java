@@ -13,6 +13,7 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -119,6 +121,16 @@ public final class Groups implements AutoCloseable {
     /** Returns a line for each partition that this broker leads and whose groups it fails to load. */
     public List<String> loadProblems() {
         return hosted.loadProblems();
+    }
+
+    /** Returns the coordinator of a group; -1 if it has none. Unlike {@link #partitionOf}, creates no topic. */
+    public static int coordinatorIn(ClusterImage image, String groupId) {
+        TopicState topic = image.topic(TOPIC);
+        return topic == null || topic.partitions().isEmpty()
+                ? PartitionState.NO_LEADER
+                : topic.partition(Utils.abs(groupId.hashCode())
+                                % topic.partitions().size())
+                        .leader();
     }
 
     /** True if no group has been used in this cluster yet. */

@@ -4,7 +4,7 @@ import io.tidemark.broker.core.share.Demand;
 import io.tidemark.broker.core.share.Run;
 import io.tidemark.broker.core.share.ShareEvent;
 import io.tidemark.broker.core.share.Span;
-import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.log.AbortedInSlice;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.RecordCursor;
@@ -12,8 +12,6 @@ import io.tidemark.broker.storage.log.SliceBatches;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * The batches of one read, and the offsets in them that have records for a share group: not markers, not aborted records
@@ -22,7 +20,7 @@ import java.util.stream.Collectors;
  */
 final class ReadBatches {
     private final FileSlice slice;
-    private final Map<Long, List<AbortedTransaction>> abortedByProducer;
+    private final AbortedInSlice aborted;
     private final long from;
     private final List<SliceBatches.Placed> batches = new ArrayList<>();
     private final List<Span> spans = new ArrayList<>();
@@ -35,9 +33,7 @@ final class ReadBatches {
     /** @param from the offset that was asked for */
     ReadBatches(SharePlace.Chunk chunk, long from) {
         this.slice = chunk.slice();
-        this.abortedByProducer = chunk.aborted().isEmpty()
-                ? Map.of()
-                : chunk.aborted().stream().collect(Collectors.groupingBy(AbortedTransaction::producerId));
+        this.aborted = new AbortedInSlice(chunk.aborted());
         this.from = from;
     }
 
@@ -76,19 +72,12 @@ final class ReadBatches {
         batches.add(batch);
         records += header.count();
         bytes += header.sizeInBytes();
-        if (header.isControl() || header.count() == 0 || isAborted(header)) {
+        if (!aborted.leavesRecordsIn(header)) {
             return;
         }
         if (!header.isThinned() || !addSurvivors(batch)) {
             spans.add(new Span(header.baseOffset(), header.lastOffset()));
         }
-    }
-
-    private boolean isAborted(BatchHeader header) {
-        return header.isTransactional()
-                && abortedByProducer.getOrDefault(header.producerId(), List.of()).stream()
-                        .anyMatch(aborted -> aborted.firstOffset() <= header.lastOffset()
-                                && header.lastOffset() < aborted.markerOffset());
     }
 
     /** Returns false if the batch is too large to be unpacked. The member then acknowledges its gaps. */

@@ -24,6 +24,7 @@ final class BrokerRequests {
         }
         return switch (request.apiKey()) {
             case WRITE_TXN_MARKERS,
+                    ENVELOPE,
                     INITIALIZE_SHARE_GROUP_STATE,
                     READ_SHARE_GROUP_STATE,
                     WRITE_SHARE_GROUP_STATE,

@@ -28,6 +28,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -272,6 +273,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         Map<String, Tally> copies = new HashMap<>();
         topicTallies.forEach((topic, counts) -> copies.put(topic, counts.copy()));
         return copies;
+    }
+
+    /** Passes the counters of each topic, which must not be kept. Called on this loop only. */
+    public void forEachTally(BiConsumer<String, Tally> each) {
+        topicTallies.forEach(each);
     }
 
     /** Returns the thread that last ran this loop; null before the first turn. */

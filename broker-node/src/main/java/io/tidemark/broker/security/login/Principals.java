@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import java.io.Closeable;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.security.auth.kerberos.KerberosPrincipal;
 import org.apache.kafka.common.network.ChannelBuilders;
@@ -45,10 +46,23 @@ public final class Principals {
 
     /** Throws KafkaException if no rule fits the client's name. */
     public KafkaPrincipal of(AuthenticationContext context) {
+        return with(builder -> builder.build(context));
+    }
+
+    /** Encodes a principal for another broker, with all that a plug-in has put into it. */
+    public byte[] write(KafkaPrincipal principal) {
+        return with(builder -> builder.serialize(principal));
+    }
+
+    public KafkaPrincipal read(byte[] written) {
+        return with(builder -> builder.deserialize(written));
+    }
+
+    private <T> T with(Function<KafkaPrincipalBuilder, T> work) {
         // As in Kafka, each connection gets a builder of its own, so a plug-in need not be thread-safe.
         KafkaPrincipalBuilder builder = ChannelBuilders.createPrincipalBuilder(values, kerberos.get(), subjects);
         try {
-            return builder.build(context);
+            return work.apply(builder);
         } finally {
             close(builder);
         }

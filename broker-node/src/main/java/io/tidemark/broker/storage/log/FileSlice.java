@@ -72,11 +72,19 @@ public final class FileSlice {
 
     /** Returns a scanner that verifies the batches of this slice, and those in its holes. */
     BatchScanner scanner() {
+        return new BatchScanner(file, position, end(), BatchRegion.BUFFER.get(), 0, List.of());
+    }
+
+    BatchScanner headerScanner() {
+        return new BatchScanner(file, position, end(), BatchHeader.SIZE, false);
+    }
+
+    private long end() {
         long end = position + length;
         for (Hole hole : holes) {
             end += hole.end() - hole.start();
         }
-        return new BatchScanner(file, position, end, BatchRegion.BUFFER.get(), 0, List.of());
+        return end;
     }
 
     /** The position of the first byte in the file. */

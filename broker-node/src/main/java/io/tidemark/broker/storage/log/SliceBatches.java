@@ -21,7 +21,16 @@ public final class SliceBatches {
     private boolean begun;
 
     public SliceBatches(FileSlice slice) {
-        this.scanner = slice.scanner();
+        this(slice.scanner());
+    }
+
+    private SliceBatches(BatchScanner scanner) {
+        this.scanner = scanner;
+    }
+
+    /** Returns a walk that reads only headers, and so verifies no checksum. */
+    public static SliceBatches headers(FileSlice slice) {
+        return new SliceBatches(slice.headerScanner());
     }
 
     /** Returns the next batch; null at the end of the slice, and at a damaged batch. */

@@ -1,0 +1,85 @@
+package io.tidemark.broker.app;
+
+import com.google.common.base.Suppliers;
+import io.tidemark.broker.coordinator.group.CommittedOffsets;
+import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.health.BrokerReport;
+import io.tidemark.broker.health.charts.Charts;
+import io.tidemark.broker.health.charts.Period;
+import io.tidemark.broker.health.charts.TrafficMeter;
+import io.tidemark.broker.health.lag.GroupLag;
+import io.tidemark.broker.health.lag.LagMetrics;
+import io.tidemark.broker.health.lag.LagSampler;
+import io.tidemark.broker.health.lag.LeaderAnswer;
+import io.tidemark.broker.health.lag.UnreadQuery;
+import io.tidemark.broker.net.Caller;
+import io.tidemark.broker.net.relay.Reception;
+import io.tidemark.broker.partition.loop.Partitions;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+
+/** Measures the lag of groups and the traffic of topics, for {@code /metrics} and for the consoles of all brokers. */
+final class FigureWiring implements Part {
+    private final Partitions partitions;
+    private final Groups groups;
+    private final LagSampler lag;
+    private final Charts charts = new Charts();
+    private final TrafficMeter traffic;
+
+    FigureWiring(BrokerContext broker, Partitions partitions, Groups groups, NetworkWiring network) {
+        this.partitions = partitions;
+        this.groups = groups;
+        Caller self = new Caller(
+                KafkaPrincipal.ANONYMOUS,
+                InetAddress.getLoopbackAddress(),
+                broker.config().listeners().interBrokerName(),
+                SecurityProtocol.PLAINTEXT);
+        this.lag = new LagSampler(
+                broker.id(),
+                broker.image(),
+                new CommittedOffsets(groups, self.asking(ApiKeys.OFFSET_FETCH)),
+                network.relay("lag", partitions));
+        this.traffic = new TrafficMeter(partitions, charts);
+    }
+
+    @Override
+    public void register(Registry registry) {
+        Supplier<BrokerReport> report = Suppliers.memoizeWithExpiration(
+                () -> BrokerReport.read(registry.health()::text, partitions, traffic),
+                Duration.ofMillis(BrokerReport.FRESH_MS));
+        Reception questions = registry.questions();
+        questions.answer(UnreadQuery.QUESTION, query -> LeaderAnswer.to(query, partitions));
+        questions.answer(LagSampler.QUESTION, lag::answer);
+        questions.answer(Charts.QUESTION, wanted -> CompletableFuture.completedFuture(charts.lines(wanted)));
+        questions.answer(BrokerReport.QUESTION, nothing -> CompletableFuture.completedFuture(report.get()));
+        registry.health().add(new LagMetrics(lag::groups));
+        registry.jobs().every(LagSampler.INTERVAL_MS, "measure the lag of groups", () -> {
+            if (!groups.neverUsed()) {
+                lag.measure();
+            }
+        });
+        registry.jobs().every(Period.QUARTER_HOUR.stepMs, "extend the charts of the console", this::extendCharts);
+    }
+
+    private void extendCharts() {
+        long nowMs = System.currentTimeMillis();
+        charts.prune(nowMs);
+        traffic.sample(nowMs);
+        for (GroupLag group : lag.groups()) {
+            GroupLag.Sum sum = group.sum(any -> true);
+            if (sum.unknown() == 0) {
+                charts.add(Charts.Kind.GROUP, group.id(), nowMs, sum.records(), sum.ageMs() / 1e3);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        lag.close();
+    }
+}

@@ -1,0 +1,109 @@
+package io.tidemark.broker.coordinator.group;
+
+import com.google.common.collect.Lists;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+
+/** Reads the offsets of all groups that this broker coordinates. Blocks; one thread at a time. */
+public final class CommittedOffsets {
+    private static final long PATIENCE_MS = 5_000;
+
+    /** Requests of members wait behind at most this many reads. */
+    private static final int GROUPS_AT_A_TIME = 100;
+
+    /** @param unfinished the records that a share group has yet to finish; Long.MAX_VALUE for other groups */
+    public record Offset(String topic, int partition, long offset, long unfinished) {}
+
+    /** @param offsets null if they cannot be read now */
+    public record Group(String id, String type, String state, List<Offset> offsets) {}
+
+    /** @param complete false if some groups are being loaded, and may be missing */
+    public record Reading(List<Group> groups, boolean complete) {}
+
+    private final Groups groups;
+    private final AuthorizableRequestContext self;
+    private List<ListedGroup> listed = List.of();
+
+    public CommittedOffsets(Groups groups, AuthorizableRequestContext self) {
+        this.groups = groups;
+        this.self = self;
+    }
+
+    public Reading read() {
+        GroupCoordinator coordinator = groups.coordinator().orElse(null);
+        if (coordinator == null) {
+            return new Reading(List.of(), true);
+        }
+        // One partition that is loading fails the whole list. The groups of the last list are then read.
+        ListGroupsResponseData list = orNull(coordinator.listGroups(self, new ListGroupsRequestData()))
+                .join();
+        boolean complete = list != null && list.errorCode() == Errors.NONE.code();
+        listed = complete ? list.groups() : listed;
+        List<Group> found = new ArrayList<>();
+        for (List<ListedGroup> some : Lists.partition(listed, GROUPS_AT_A_TIME)) {
+            List<CompletableFuture<Group>> reads =
+                    some.stream().map(group -> read(coordinator, group)).toList();
+            reads.forEach(read -> found.add(read.join()));
+        }
+        return new Reading(found, complete);
+    }
+
+    private CompletableFuture<Group> read(GroupCoordinator coordinator, ListedGroup group) {
+        String id = group.groupId();
+        CompletableFuture<List<Offset>> offsets = group.groupType().equals("share")
+                ? coordinator
+                        .describeShareGroupAllOffsets(
+                                self,
+                                new DescribeShareGroupOffsetsRequestGroup()
+                                        .setGroupId(id)
+                                        .setTopics(null))
+                        .thenApply(CommittedOffsets::ofQueue)
+                : coordinator
+                        .fetchOffsets(
+                                self,
+                                new OffsetFetchRequestGroup().setGroupId(id).setTopics(null),
+                                false)
+                        .thenApply(CommittedOffsets::ofConsumers);
+        return orNull(offsets).thenApply(read -> new Group(id, group.groupType(), group.groupState(), read));
+    }
+
+    private static List<Offset> ofConsumers(OffsetFetchResponseGroup group) {
+        Errors.forCode(group.errorCode()).maybeThrow();
+        return group.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(row -> row.committedOffset() >= 0)
+                        .map(row ->
+                                new Offset(topic.name(), row.partitionIndex(), row.committedOffset(), Long.MAX_VALUE)))
+                .toList();
+    }
+
+    /** A row with an error has the offset -1, and so an unknown lag. */
+    private static List<Offset> ofQueue(DescribeShareGroupOffsetsResponseGroup group) {
+        Errors.forCode(group.errorCode()).maybeThrow();
+        return group.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(row -> row.errorCode() != Errors.NONE.code() || row.startOffset() >= 0)
+                        .map(row -> new Offset(
+                                topic.topicName(),
+                                row.partitionIndex(),
+                                row.errorCode() == Errors.NONE.code() ? row.startOffset() : -1,
+                                row.lag() < 0 ? Long.MAX_VALUE : row.lag())))
+                .toList();
+    }
+
+    private static <T> CompletableFuture<T> orNull(CompletableFuture<T> read) {
+        return read.exceptionally(failure -> null).completeOnTimeout(null, PATIENCE_MS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,42 @@
+package io.tidemark.broker.health;
+
+import io.tidemark.config.QuorumVoter;
+import io.tidemark.node.HttpProbe;
+import io.tidemark.node.ProcessStart;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks the health ports of brokers where their consoles are, for {@code tidemark console}. */
+public final class ConsoleMain {
+    public static final String PATH = "/console";
+
+    private ConsoleMain() {}
+
+    /** Takes the ports as ID@HOST:PORT,... and prints the id and the address of the first broker that has a console. */
+    public static void main(String[] arguments) throws InterruptedException {
+        ProcessStart.begin();
+        Optional<HttpProbe.Reply> found = find(QuorumVoter.parseList(arguments[0]));
+        found.ifPresent(reply -> System.out.print(reply.node().id() + " " + reply.body()));
+        System.exit(found.isPresent() ? 0 : 1);
+    }
+
+    /** The body of the reply is the address. If there is none, prints the reason of each broker on standard error. */
+    public static Optional<HttpProbe.Reply> find(List<QuorumVoter> brokers) throws InterruptedException {
+        List<HttpProbe.Reply> replies = HttpProbe.ask(brokers, PATH);
+        Optional<HttpProbe.Reply> found =
+                replies.stream().filter(reply -> reply.status() == 200).findFirst();
+        if (found.isEmpty()) {
+            replies.forEach(reply -> System.err.println("broker " + reply.node().id() + reason(reply)));
+        }
+        return found;
+    }
+
+    private static String reason(HttpProbe.Reply reply) {
+        if (!reply.answered()) {
+            return " does not answer (" + reply.problem() + "); start it";
+        }
+        return reply.status() == 404
+                ? " is still starting, or runs a version without a console"
+                : ": " + reply.body().strip();
+    }
+}

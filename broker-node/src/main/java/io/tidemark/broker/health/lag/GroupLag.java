@@ -1,0 +1,71 @@
+package io.tidemark.broker.health.lag;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The lag of one group at one moment.
+ *
+ * @param known false if the offsets of the group could not be read
+ */
+public record GroupLag(String id, String type, String state, boolean known, List<OfTopic> topics) {
+    /**
+     * The figures of the partitions whose lag is known.
+     *
+     * @param unknown the number of other partitions
+     * @param marginMs see {@link Lag#marginMs}; null if records do not expire
+     * @param growth of {@code records} since an earlier sample
+     */
+    public record Sum(long records, long lost, long ageMs, Long marginMs, long growth, int unknown) {
+        public static final Sum NONE = new Sum(0, 0, 0, null, 0, 0);
+        public static final Sum UNKNOWN = new Sum(0, 0, 0, null, 0, 1);
+
+        public Sum plus(Sum other) {
+            boolean later = marginMs == null || other.marginMs != null && other.marginMs < marginMs;
+            return new Sum(
+                    records + other.records,
+                    lost + other.lost,
+                    Math.max(ageMs, other.ageMs),
+                    later ? other.marginMs : marginMs,
+                    growth + other.growth,
+                    unknown + other.unknown);
+        }
+
+        /** False if the figures are 0 although a partition may lag. Other figures are at least a lower bound. */
+        public boolean telling() {
+            return unknown == 0 || records > 0;
+        }
+    }
+
+    public record OfTopic(String topic, Sum sum, List<OfPartition> partitions) {
+        static OfTopic of(String topic, List<OfPartition> partitions) {
+            return new OfTopic(
+                    topic, partitions.stream().map(OfPartition::lag).reduce(Sum.NONE, Sum::plus), partitions);
+        }
+    }
+
+    /**
+     * @param committed and {@code end}: -1 if unknown
+     * @param heldBy the open transaction that holds the group here, in words; else null
+     */
+    public record OfPartition(int partition, long committed, long end, String heldBy, Sum lag) {}
+
+    /** Adds up the topics that are accepted. */
+    public Sum sum(Predicate<String> accepted) {
+        return topics.stream()
+                .filter(topic -> accepted.test(topic.topic()))
+                .map(OfTopic::sum)
+                .reduce(known ? Sum.NONE : Sum.UNKNOWN, Sum::plus);
+    }
+
+    GroupLag withoutPartitions() {
+        return new GroupLag(
+                id,
+                type,
+                state,
+                known,
+                topics.stream()
+                        .map(topic -> new OfTopic(topic.topic(), topic.sum(), List.of()))
+                        .toList());
+    }
+}

@@ -1,0 +1,162 @@
+package io.tidemark.broker.health.lag;
+
+import com.google.common.collect.Iterables;
+import io.tidemark.broker.coordinator.group.CommittedOffsets;
+import io.tidemark.model.Lag;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+
+/** One measurement of the groups of a coordinator: the questions to the leaders, and the lag that follows from their answers. */
+final class LagRound {
+    /** Keeps a question far below the largest request. */
+    private static final int ROWS_IN_A_QUERY = 20_000;
+
+    /** Groups with the same offset share a search. A new leader may have another log, so it is asked anew. */
+    record Place(PartitionId id, int leaderEpoch, long committed) {}
+
+    /** @param places in the order of the query's rows */
+    record Ask(int leader, UnreadQuery query, List<Place> places) {}
+
+    private final ClusterImage image;
+    private final List<CommittedOffsets.Group> groups;
+    private final Map<Place, UnreadQuery.Finding> findings = new HashMap<>();
+
+    LagRound(ClusterImage image, List<CommittedOffsets.Group> groups) {
+        this.image = image;
+        this.groups = groups;
+    }
+
+    /** @param earlier the {@link #findings} of the round before */
+    List<Ask> asks(Map<Place, UnreadQuery.Finding> earlier) {
+        Map<Integer, Set<Place>> byLeader = new HashMap<>();
+        for (CommittedOffsets.Group group : groups) {
+            for (CommittedOffsets.Offset offset : offsets(group)) {
+                PartitionState state = state(offset);
+                if (state != null && state.hasLeader() && offset.offset() >= 0) {
+                    byLeader.computeIfAbsent(state.leader(), first -> new LinkedHashSet<>())
+                            .add(place(state, offset));
+                }
+            }
+        }
+        List<Ask> asks = new ArrayList<>();
+        byLeader.forEach((leader, places) -> Iterables.partition(places, ROWS_IN_A_QUERY)
+                .forEach(some -> asks.add(new Ask(leader, query(some, earlier), some))));
+        return asks;
+    }
+
+    private static UnreadQuery query(List<Place> places, Map<Place, UnreadQuery.Finding> earlier) {
+        List<UnreadQuery.Topic> topics = new ArrayList<>();
+        TopicId last = null;
+        for (Place place : places) {
+            if (!place.id().topicId().equals(last)) {
+                last = place.id().topicId();
+                topics.add(new UnreadQuery.Topic(last.toString(), new ArrayList<>()));
+            }
+            UnreadQuery.Finding known = earlier.get(place);
+            int partition = place.id().partition();
+            topics.get(topics.size() - 1)
+                    .rows()
+                    .add(
+                            known == null
+                                    ? new UnreadQuery.Row(partition, place.committed(), UnreadQuery.NO_STAMP, -1)
+                                    : new UnreadQuery.Row(
+                                            partition, known.offset(), known.stamp(), known.timestampMs()));
+        }
+        return new UnreadQuery(topics);
+    }
+
+    void answered(Ask ask, UnreadQuery.Answer answer) {
+        for (int i = 0; i < ask.places().size(); i++) {
+            findings.put(ask.places().get(i), answer.rows().get(i));
+        }
+    }
+
+    Map<Place, UnreadQuery.Finding> findings() {
+        return findings;
+    }
+
+    /** @param before an earlier result, from which the growth counts */
+    Map<String, GroupLag> result(Map<String, GroupLag> before, long nowMs) {
+        Map<String, GroupLag> result = new HashMap<>();
+        for (CommittedOffsets.Group group : groups) {
+            Map<TopicPartition, Long> earlier = records(before.get(group.id()));
+            Map<String, List<GroupLag.OfPartition>> topics = new TreeMap<>();
+            for (CommittedOffsets.Offset offset : offsets(group)) {
+                PartitionState state = state(offset);
+                if (state != null) {
+                    Long was = earlier.get(new TopicPartition(offset.topic(), offset.partition()));
+                    topics.computeIfAbsent(offset.topic(), first -> new ArrayList<>())
+                            .add(row(offset, findings.get(place(state, offset)), was, nowMs));
+                }
+            }
+            List<GroupLag.OfTopic> sums = new ArrayList<>();
+            topics.forEach((topic, rows) -> sums.add(GroupLag.OfTopic.of(topic, rows)));
+            result.put(
+                    group.id(), new GroupLag(group.id(), group.type(), group.state(), group.offsets() != null, sums));
+        }
+        return result;
+    }
+
+    private static GroupLag.OfPartition row(
+            CommittedOffsets.Offset offset, UnreadQuery.Finding found, Long was, long nowMs) {
+        if (found == null || !found.complete()) {
+            return new GroupLag.OfPartition(offset.partition(), offset.offset(), -1, null, GroupLag.Sum.UNKNOWN);
+        }
+        Lag.Bounds log = new Lag.Bounds(found.start(), found.stable(), found.end());
+        Lag lag = Lag.of(offset.offset(), log, new Lag.Unread(found.offset(), found.timestampMs()), nowMs)
+                .atMost(offset.unfinished());
+        OptionalLong margin = lag.marginMs(found.retentionMs());
+        return new GroupLag.OfPartition(
+                offset.partition(),
+                offset.offset(),
+                log.end(),
+                lag.held() ? found.hold() : null,
+                new GroupLag.Sum(
+                        lag.records(),
+                        lag.lost(),
+                        lag.ageMs(),
+                        margin.isPresent() ? margin.getAsLong() : null,
+                        was == null ? 0 : lag.records() - was,
+                        0));
+    }
+
+    private static Map<TopicPartition, Long> records(GroupLag group) {
+        Map<TopicPartition, Long> records = new HashMap<>();
+        for (GroupLag.OfTopic topic : group == null ? List.<GroupLag.OfTopic>of() : group.topics()) {
+            for (GroupLag.OfPartition row : topic.partitions()) {
+                if (row.lag().telling()) {
+                    records.put(
+                            new TopicPartition(topic.topic(), row.partition()),
+                            row.lag().records());
+                }
+            }
+        }
+        return records;
+    }
+
+    private static List<CommittedOffsets.Offset> offsets(CommittedOffsets.Group group) {
+        return Objects.requireNonNullElse(group.offsets(), List.of());
+    }
+
+    private PartitionState state(CommittedOffsets.Offset offset) {
+        TopicState topic = image.topic(offset.topic());
+        return topic == null ? null : topic.partition(offset.partition());
+    }
+
+    private static Place place(PartitionState state, CommittedOffsets.Offset offset) {
+        return new Place(state.id(), state.leaderEpoch(), offset.offset());
+    }
+}

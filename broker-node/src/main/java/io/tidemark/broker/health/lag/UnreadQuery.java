@@ -1,0 +1,40 @@
+package io.tidemark.broker.health.lag;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import io.tidemark.broker.net.relay.Question;
+import java.util.List;
+
+/** A coordinator's question to a leader: which are the first unread records behind these offsets? */
+public record UnreadQuery(List<Topic> topics) {
+    public static final Question<UnreadQuery, Answer> QUESTION = new Question<>(-1, UnreadQuery.class, Answer.class);
+
+    /** The stamp of a finding that must not be reused. */
+    static final long NO_STAMP = -1;
+
+    record Topic(String id, List<Row> rows) {}
+
+    /** @param stamp and {@code timestampMs}: those of an earlier finding at {@code from} */
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    record Row(int partition, long from, long stamp, long timestampMs) {}
+
+    /** @param rows in the order of the question; null for a partition that the broker does not lead or cannot read */
+    public record Answer(List<Finding> rows) {}
+
+    /**
+     * @param offset where the search has ended: at the first unread record, or else at or behind {@code end}
+     * @param complete false if the search has ended early, in a long run of aborted batches
+     * @param stamp while the leader has the same stamp, compaction has not removed the record
+     * @param hold names the transaction at the last stable offset, if the search has ended there or behind it
+     */
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    record Finding(
+            long start,
+            long stable,
+            long end,
+            long offset,
+            long timestampMs,
+            boolean complete,
+            long stamp,
+            long retentionMs,
+            String hold) {}
+}

@@ -1,0 +1,148 @@
+package io.tidemark.broker.health.lag;
+
+import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.core.replica.OffsetQuery;
+import io.tidemark.broker.health.StableOffsetHold;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.ReadSink;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.log.AbortedInSlice;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.FileSlice;
+import io.tidemark.broker.storage.log.SliceBatches;
+import io.tidemark.model.Lag;
+import io.tidemark.model.metadata.ErrorCode;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Finds the first unread record of one partition, on its leader's loop. Headers are read on the reader pool. */
+final class UnreadSearch implements ReadSink {
+    /** A marker or one aborted batch is usual, so the first reads take one batch each. */
+    private static final int SHORT_READS = 3;
+
+    private static final int MOST_READS = 64;
+    private static final int LONG_READ_BYTES = 1 << 20;
+
+    private final PartitionLoop loop;
+    private final PartitionHost host;
+    private final UnreadQuery.Row asked;
+    private final Consumer<UnreadQuery.Finding> then;
+    private Lag.Bounds log;
+    private long stamp;
+    private long offset;
+    private int reads;
+
+    /** @param then is called once, on the loop; with null if the partition cannot be read here */
+    UnreadSearch(PartitionLoop loop, PartitionHost host, UnreadQuery.Row asked, Consumer<UnreadQuery.Finding> then) {
+        this.loop = loop;
+        this.host = host;
+        this.asked = asked;
+        this.then = then;
+    }
+
+    void begin() {
+        host.reads().offset(new OffsetQuery(-1, OffsetQuery.Bound.LATEST, true), end -> {
+            if (end.error() != ErrorCode.NONE) {
+                then.accept(null);
+                return;
+            }
+            log = new Lag.Bounds(host.log().logStartOffset(), host.stableOffset(), end.offset());
+            stamp = host.log().cleaned().completeFrom();
+            offset = Math.max(asked.from(), log.start());
+            if (offset == asked.from() && stamp == asked.stamp()) {
+                found(asked.timestampMs());
+            } else {
+                readOn();
+            }
+        });
+    }
+
+    private void readOn() {
+        if (offset >= log.end() || reads == MOST_READS) {
+            end(-1, offset >= log.end(), UnreadQuery.NO_STAMP);
+            return;
+        }
+        Fetch fetch = new Fetch.OfConsumer(-1, offset, -1, offset < log.stable(), "", false, false);
+        host.reads().read(fetch, reads++ < SHORT_READS ? 1 : LONG_READ_BYTES, true, this);
+    }
+
+    /** A record of an open transaction may still be aborted. */
+    private void found(long timestampMs) {
+        end(timestampMs, true, offset < log.stable() ? stamp : UnreadQuery.NO_STAMP);
+    }
+
+    private void end(long timestampMs, boolean complete, long validFor) {
+        then.accept(new UnreadQuery.Finding(
+                log.start(),
+                log.stable(),
+                log.end(),
+                offset,
+                timestampMs,
+                complete,
+                validFor,
+                host.log().settings().retention().ms(),
+                offset >= log.stable() ? StableOffsetHold.holder(host) : null));
+    }
+
+    @Override
+    public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
+        readCommitted(slice, more, highWatermark, stableOffset, logStart, List.of());
+    }
+
+    @Override
+    public void readCommitted(
+            FileSlice slice,
+            boolean more,
+            long highWatermark,
+            long stableOffset,
+            long logStart,
+            List<AbortedTransaction> aborted) {
+        if (slice == null) {
+            then.accept(null);
+            return;
+        }
+        loop.ports().readers().execute(() -> loop.post(scan(slice, new AbortedInSlice(aborted))));
+    }
+
+    /** Returns the next step. */
+    private Runnable scan(FileSlice slice, AbortedInSlice aborted) {
+        try {
+            SliceBatches walk = SliceBatches.headers(slice);
+            for (SliceBatches.Placed batch = walk.next(); batch != null; batch = walk.next()) {
+                BatchHeader header = batch.header();
+                if (aborted.leavesRecordsIn(header)) {
+                    offset = Math.max(offset, header.baseOffset());
+                    return () -> found(header.maxTimestamp());
+                }
+                offset = header.nextOffset();
+            }
+            return this::readOn;
+        } catch (IOException truncated) {
+            return () -> then.accept(null);
+        } finally {
+            slice.release();
+        }
+    }
+
+    @Override
+    public boolean sendsAll() {
+        return false;
+    }
+
+    @Override
+    public boolean isFetch() {
+        return false;
+    }
+
+    @Override
+    public void diverges(int epoch, long endOffset, long highWatermark, long logStart) {
+        then.accept(null);
+    }
+
+    @Override
+    public void refused(ErrorCode error, long highWatermark, long logStart) {
+        then.accept(null);
+    }
+}

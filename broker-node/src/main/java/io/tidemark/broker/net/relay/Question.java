@@ -1,0 +1,42 @@
+package io.tidemark.broker.net.relay;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A question between brokers for which Kafka has no API. It travels as JSON, and unknown fields are ignored, so a later
+ * version may add some.
+ *
+ * @param id negative: it stands where a request has its API key
+ */
+public record Question<Q, A>(int id, Class<Q> asked, Class<A> answer) {
+    /** Loads Jackson's classes only when a question leaves or reaches this broker. */
+    private static final class Mapper {
+        static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+
+    /** Encodes a question or its answer. */
+    ByteBuffer write(Object value) {
+        try {
+            byte[] json = Mapper.JSON.writeValueAsBytes(value);
+            return ByteBuffer.allocate(Short.BYTES + json.length)
+                    .putShort((short) id)
+                    .put(json)
+                    .flip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static <T> T read(byte[] written, Class<T> type) {
+        try {
+            return Mapper.JSON.readValue(written, Short.BYTES, written.length - Short.BYTES, type);
+        } catch (IOException e) {
+            throw Errors.INVALID_REQUEST.exception("no " + type.getSimpleName() + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.tidemark.broker.net.relay;
+
+import io.tidemark.broker.net.Caller;
+import io.tidemark.broker.net.peer.PeerCallback;
+import io.tidemark.broker.net.peer.PeerLink;
+import io.tidemark.broker.net.peer.PeerLinks;
+import io.tidemark.broker.net.peer.PeerResponse;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.EnvelopeRequest;
+import org.apache.kafka.common.requests.EnvelopeResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * Sends requests and questions to any broker, this one included. Answers of one broker keep their order, so each purpose
+ * has a relay of its own. Thread-safe.
+ */
+public final class Relay {
+    private final int brokerId;
+    private final Supplier<ClusterImage> image;
+    private final Reception here;
+    private final Executor loop;
+    private final PeerLinks links;
+
+    /** @param loop runs all uses of {@code links} */
+    public Relay(int brokerId, Supplier<ClusterImage> image, Reception here, Executor loop, PeerLinks links) {
+        this.brokerId = brokerId;
+        this.image = image;
+        this.here = here;
+        this.loop = loop;
+        this.links = links;
+    }
+
+    /** The broker handles the request with the rights and quotas of the caller. */
+    public Reply<AbstractResponse> send(int broker, Caller caller, AbstractRequest request) {
+        RequestHeader header = new RequestHeader(request.apiKey(), request.version(), Caller.CLIENT_ID, 0);
+        ByteBuffer bytes = request.serializeWithHeader(header);
+        CompletableFuture<ByteBuffer> response = broker == brokerId
+                ? here.handle(caller, bytes)
+                : post(broker, here.envelopes().wrap(caller, bytes)).thenApply(ByteBuffer::wrap);
+        return Reply.of(broker, response, frame -> AbstractResponse.parseResponse(frame, header));
+    }
+
+    /** Asks with the rights of this broker. The asker decides who may see the answer. */
+    public <Q, A> Reply<A> ask(int broker, Question<Q, A> question, Q asked) {
+        if (broker == brokerId) {
+            return Reply.of(broker, here.ask(question, asked), Function.identity());
+        }
+        EnvelopeRequest envelope = new EnvelopeRequest.Builder(question.write(asked), null, new byte[0]).build();
+        return Reply.of(broker, post(broker, envelope), answer -> Question.read(answer, question.answer()));
+    }
+
+    private CompletableFuture<byte[]> post(int broker, EnvelopeRequest envelope) {
+        CompletableFuture<byte[]> outcome = new CompletableFuture<>();
+        loop.execute(() -> {
+            ClusterImage now = image.get();
+            BrokerState state = now.broker(broker);
+            links.review(now);
+            boolean older = state != null && state.maxLevel() < MetadataLevel.ENVELOPES;
+            PeerLink link = older ? null : links.to(broker);
+            if (link == null) {
+                outcome.completeExceptionally(
+                        new IOException(older ? "it runs an older version; upgrade it" : "it is out of service"));
+            } else {
+                link.send(envelope, new Opener(outcome));
+            }
+        });
+        return outcome;
+    }
+
+    private record Opener(CompletableFuture<byte[]> outcome) implements PeerCallback {
+        @Override
+        public void answered(PeerResponse response) {
+            EnvelopeResponse envelope = (EnvelopeResponse) response.body();
+            if (envelope.error() == Errors.NONE && envelope.responseData() != null) {
+                outcome.complete(Utils.toArray(envelope.responseData()));
+            } else {
+                failed(new IOException("it refuses the request with " + envelope.error()));
+            }
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            outcome.completeExceptionally(cause);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.tidemark.console;
+
+import io.tidemark.broker.net.Caller;
+import io.tidemark.broker.net.ListenerSecurity;
+import io.tidemark.config.ConsoleConfig;
+import io.tidemark.console.api.Done;
+import io.tidemark.console.api.Routes;
+import io.tidemark.console.cluster.Backend;
+import io.tidemark.console.cluster.Past;
+import io.tidemark.console.cluster.User;
+import io.tidemark.console.http.Refusal;
+import io.tidemark.console.http.Request;
+import io.tidemark.console.http.Response;
+import io.tidemark.console.login.Entrance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Answers the calls of the API: names the user, and runs the route on a worker. */
+public final class Console implements AutoCloseable {
+    private static final Duration HISTORY_KEPT = Duration.ofMinutes(10);
+
+    /**
+     * @param user null if the browser has to log in; {@code clusterId} and {@code broker} are null then too
+     * @param obstacle why it cannot, or null
+     */
+    record Welcome(
+            String user, List<String> methods, String obstacle, boolean readOnly, String clusterId, Integer broker) {}
+
+    record Token(String token) {}
+
+    private final ConsoleConfig config;
+    private final Backend backend;
+    private final Entrance entrance;
+    private final Past past;
+    private final Routes routes;
+    private final Workers workers = new Workers();
+
+    /** @param security of the console's listener; empty if it is plain */
+    public Console(ConsoleConfig config, Optional<ListenerSecurity> security, Backend backend) {
+        this.config = config;
+        this.backend = backend;
+        this.entrance = new Entrance(
+                config.listener(), security, () -> backend.image().get().access());
+        this.past = new Past(backend);
+        this.routes = new Routes(backend, past);
+        workers.every(HISTORY_KEPT, Routes.Kind.HISTORY, past::closeIfUnused);
+    }
+
+    /** Does not block. May throw a Refusal. */
+    public CompletableFuture<Response> answer(Request request) {
+        if (request.path().equals(List.of("login"))) {
+            return workers.run(
+                    request.method().equals("POST") ? Routes.Kind.LOGIN : Routes.Kind.PAGE,
+                    () -> Response.json(200, login(request)));
+        }
+        Caller caller = entrance.caller(request)
+                .orElseThrow(() -> new Refusal(401, "there is no session, or it has ended; log in"));
+        Routes.Route route = routes.find(request);
+        if (config.readOnly() && !route.method().equals("GET")) {
+            throw new Refusal(403, "this console changes nothing, because console.read.only is set");
+        }
+        return workers.run(route.kind(), () -> {
+            Object answer = route.handler().apply(new User(caller, backend), request);
+            return answer instanceof Response file ? file : Response.json(200, answer);
+        });
+    }
+
+    private Object login(Request request) {
+        return switch (request.method()) {
+            case "GET" ->
+                entrance.caller(request)
+                        .map(caller -> new Welcome(
+                                caller.principal().toString(),
+                                entrance.methods(),
+                                null,
+                                config.readOnly(),
+                                backend.link().clusterId(),
+                                backend.brokerId()))
+                        .orElseGet(() -> new Welcome(
+                                null, entrance.methods(), entrance.obstacle(request), config.readOnly(), null, null));
+            case "POST" -> new Token(entrance.logIn(request));
+            case "DELETE" -> {
+                entrance.logOut(request);
+                yield new Done("logged out");
+            }
+            default -> throw new Refusal(405, "this path takes GET, POST and DELETE");
+        };
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+        past.close();
+    }
+}

@@ -1,0 +1,64 @@
+package io.tidemark.console;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.tidemark.console.api.Routes;
+import io.tidemark.console.http.Refusal;
+import io.tidemark.node.Threads;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The two threads on which the console may block. Thread-safe. */
+final class Workers implements AutoCloseable {
+    private static final int MOST_WAITING = 64;
+
+    /** The calls of one kind. */
+    private static final class Lane {
+        final Semaphore places = new Semaphore(MOST_WAITING);
+        CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+    }
+
+    private final ScheduledExecutorService threads =
+            Executors.newScheduledThreadPool(2, Threads.numberedDaemons("console-worker"));
+    private final Map<Routes.Kind, Lane> lanes = new EnumMap<>(Routes.Kind.class);
+
+    /** The result fails with a Refusal if too many calls of that kind wait. */
+    synchronized <T> CompletableFuture<T> run(Routes.Kind kind, Supplier<T> work) {
+        Lane lane = lanes.computeIfAbsent(kind, first -> new Lane());
+        if (threads.isShutdown() || !lane.places.tryAcquire()) {
+            return CompletableFuture.failedFuture(
+                    Refusal.unavailable("the console of this broker is busy; try again, or use another broker's"));
+        }
+        CompletableFuture<T> result = kind == Routes.Kind.PAGE
+                ? CompletableFuture.supplyAsync(work, threads)
+                : lane.last.thenApplyAsync(before -> work.get(), threads);
+        lane.last = result.handle((value, failure) -> {
+            lane.places.release();
+            return null;
+        });
+        return result;
+    }
+
+    void every(Duration pause, Routes.Kind kind, Runnable work) {
+        threads.scheduleWithFixedDelay(
+                () -> run(kind, () -> {
+                    work.run();
+                    return null;
+                }),
+                pause.toMillis(),
+                pause.toMillis(),
+                TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        Uninterruptibles.awaitTerminationUninterruptibly(threads, Duration.ofSeconds(1));
+    }
+}

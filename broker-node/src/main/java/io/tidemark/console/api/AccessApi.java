@@ -1,0 +1,102 @@
+package io.tidemark.console.api;
+
+import io.tidemark.console.cluster.KafkaCalls;
+import io.tidemark.console.cluster.User;
+import io.tidemark.console.http.Request;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
+import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
+import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
+
+/** {@code access}: ACLs, SCRAM users and quotas. */
+record AccessApi(KafkaCalls kafka) {
+    record Rule(
+            String principal,
+            String permission,
+            String operation,
+            String resourceType,
+            String patternType,
+            String name,
+            String host) {}
+
+    /** @param enforced false if the broker has no authorizer, so that everybody may do everything */
+    record Rules(boolean enforced, Rows<Rule> acls) {}
+
+    record Account(String name, List<String> mechanisms) {}
+
+    record Quota(String entity, String name, double value) {}
+
+    Rules acls(User user, Request request) {
+        DescribeAclsResponseData response = kafka.read(
+                user,
+                kafka.here(),
+                new DescribeAclsRequest.Builder(AclBindingFilter.ANY).build(),
+                DescribeAclsResponseData.class);
+        boolean enforced = response.errorCode() != Errors.SECURITY_DISABLED.code();
+        if (enforced) {
+            KafkaCalls.check("read the ACLs", response.errorCode(), response.errorMessage());
+        }
+        Function<Rule, String> text = rule ->
+                String.join(" ", rule.principal(), rule.resourceType(), rule.name(), rule.operation(), rule.host());
+        Stream<Rule> rules = DescribeAclsResponse.aclBindings(response.resources()).stream()
+                .map(acl -> new Rule(
+                        acl.entry().principal(),
+                        acl.entry().permissionType().name(),
+                        acl.entry().operation().name(),
+                        acl.pattern().resourceType().name(),
+                        acl.pattern().patternType().name(),
+                        acl.pattern().name(),
+                        acl.entry().host()));
+        return new Rules(enforced, Rows.matching(request, rules.sorted(Comparator.comparing(text)), text));
+    }
+
+    Rows<Account> users(User user, Request request) {
+        DescribeUserScramCredentialsResponseData response = kafka.read(
+                user,
+                kafka.here(),
+                new DescribeUserScramCredentialsRequest.Builder(new DescribeUserScramCredentialsRequestData()).build(),
+                DescribeUserScramCredentialsResponseData.class);
+        KafkaCalls.check("read the users", response.errorCode(), response.errorMessage());
+        Stream<Account> accounts = response.results().stream()
+                .map(row -> new Account(
+                        row.user(),
+                        row.credentialInfos().stream()
+                                .map(one ->
+                                        ScramMechanism.fromType(one.mechanism()).mechanismName())
+                                .sorted()
+                                .toList()));
+        return Rows.matching(request, accounts.sorted(Comparator.comparing(Account::name)), Account::name);
+    }
+
+    Rows<Quota> quotas(User user, Request request) {
+        DescribeClientQuotasResponseData response = kafka.read(
+                user,
+                kafka.here(),
+                new DescribeClientQuotasRequest.Builder(ClientQuotaFilter.all()).build(),
+                DescribeClientQuotasResponseData.class);
+        KafkaCalls.check("read the quotas", response.errorCode(), response.errorMessage());
+        Stream<Quota> quotas = response.entries().stream().flatMap(entry -> {
+            String entity = entry.entity().stream()
+                    .map(part -> part.entityName() == null
+                            ? "each " + part.entityType()
+                            : part.entityType() + " " + part.entityName())
+                    .collect(Collectors.joining(", "));
+            return entry.values().stream().map(value -> new Quota(entity, value.key(), value.value()));
+        });
+        return Rows.matching(
+                request, quotas.sorted(Comparator.comparing(Quota::entity).thenComparing(Quota::name)), Quota::entity);
+    }
+}

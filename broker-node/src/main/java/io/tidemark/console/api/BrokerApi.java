@@ -1,0 +1,116 @@
+package io.tidemark.console.api;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import io.tidemark.broker.health.BrokerReport;
+import io.tidemark.broker.health.charts.TrafficMeter;
+import io.tidemark.config.HostPort;
+import io.tidemark.console.cluster.ControllerWatch;
+import io.tidemark.console.cluster.User;
+import io.tidemark.console.http.Request;
+import io.tidemark.model.metadata.Absences;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Departure;
+import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.NodeFacts;
+import io.tidemark.quorum.status.Diagnosis;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.acl.AclOperation;
+
+/** {@code brokers}: the nodes of the cluster. */
+record BrokerApi(Sources sources) {
+    /**
+     * A broker according to an image.
+     *
+     * @param why and {@code sinceMs}: how and when it left the service; null if it has not, or that is unknown
+     */
+    record Standing(
+            int id,
+            String rack,
+            String address,
+            String state,
+            String why,
+            Long sinceMs,
+            int leaders,
+            int replicas,
+            int movesIn,
+            int movesOut) {}
+
+    /** The figures that a broker reports; -1 where it does not know one. */
+    record Load(
+            String version,
+            long uptimeMs,
+            long dataBytes,
+            long diskFreeBytes,
+            long diskBytes,
+            TrafficMeter.Traffic traffic) {}
+
+    /** @param load null if the broker does not answer */
+    record Row(Standing broker, Load load) {}
+
+    record Nodes(List<Row> brokers, List<ControllerWatch.Member> controllers, int metadataLevel) {}
+
+    Nodes nodes(User user, Request request) {
+        user.needOnCluster(AclOperation.DESCRIBE);
+        sources.controllers().send();
+        Map<Integer, Load> loads = Maps.transformValues(sources.reports().take().answers(), BrokerApi::load);
+        List<Row> rows = standings(
+                        user.image(),
+                        sources.absences(user, request),
+                        user.image().topics().values(),
+                        user.caller().listener())
+                .stream()
+                .map(broker -> new Row(broker, loads.get(broker.id())))
+                .toList();
+        return new Nodes(rows, sources.controllers().members(), user.image().level());
+    }
+
+    private static Load load(BrokerReport report) {
+        NodeFacts facts = report.facts();
+        return new Load(
+                facts.version(),
+                facts.uptimeMs(),
+                facts.dataBytes(),
+                facts.diskFreeBytes(),
+                facts.diskBytes(),
+                Sources.traffic(List.of(report), any -> true));
+    }
+
+    /** Counts the partitions of these topics only. */
+    static List<Standing> standings(
+            ClusterImage image, Absences absences, Collection<TopicState> topics, String listener) {
+        Multiset<Integer> leaders = HashMultiset.create();
+        Multiset<Integer> replicas = HashMultiset.create();
+        Multiset<Integer> adding = HashMultiset.create();
+        Multiset<Integer> removing = HashMultiset.create();
+        topics.forEach(topic -> topic.partitions().forEach(state -> {
+            leaders.add(state.leader());
+            replicas.addAll(state.replicas());
+            adding.addAll(state.adding());
+            removing.addAll(state.removing());
+        }));
+        List<Standing> standings = new ArrayList<>();
+        new TreeMap<>(image.brokers()).forEach((id, broker) -> {
+            Departure left = absences.departure(id);
+            Endpoint at = broker.endpoint(listener) == null ? broker.interBrokerEndpoint() : broker.endpoint(listener);
+            standings.add(new Standing(
+                    id,
+                    broker.rack(),
+                    at == null ? "" : new HostPort(at.host(), at.port()).toString(),
+                    Diagnosis.state(broker, left),
+                    broker.active() ? null : absences.state(id),
+                    left == null ? null : left.timeMs(),
+                    leaders.count(id),
+                    replicas.count(id),
+                    adding.count(id),
+                    removing.count(id)));
+        });
+        return standings;
+    }
+}

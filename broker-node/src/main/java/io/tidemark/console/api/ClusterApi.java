@@ -1,0 +1,121 @@
+package io.tidemark.console.api;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Iterables;
+import io.tidemark.broker.health.BrokerReport;
+import io.tidemark.broker.health.charts.TrafficMeter;
+import io.tidemark.console.cluster.ControllerWatch;
+import io.tidemark.console.cluster.Survey;
+import io.tidemark.console.cluster.User;
+import io.tidemark.console.http.Request;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.TopicState;
+import io.tidemark.quorum.status.Diagnosis;
+import io.tidemark.quorum.status.Diagnosis.Line;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** {@code cluster}: the problems of the cluster with their causes, and its totals. */
+record ClusterApi(Sources sources) {
+    private static final int MOST_LINES = 50;
+
+    /** @param operator true if the user may describe the cluster, and so see brokers and the history */
+    record Overview(
+            boolean operator,
+            List<Line> problems,
+            List<Line> warnings,
+            int readyBrokers,
+            int topics,
+            Placement.Counts partitions,
+            TrafficMeter.Traffic traffic,
+            int groups,
+            GroupApi.Row furthestBehind) {}
+
+    record Found(List<String> topics, List<String> groups) {}
+
+    Overview overview(User user, Request request) {
+        sources.controllers().send();
+        sources.lag().send();
+        Survey.Result<BrokerReport> reports = sources.reports().take();
+        List<TopicState> topics = user.topicsOf(user.image());
+        Diagnosis diagnosis = new Diagnosis(user.image(), sources.absences(user, request), topics);
+        List<Line> problems = new ArrayList<>(ofControllers(user));
+        List<Line> warnings =
+                new ArrayList<>(diagnosis.ofSettings(topic -> user.settings(ConfigResource.topic(topic))));
+        problems.addAll(diagnosis.ofPartitions());
+        if (user.seesCluster()) {
+            problems.addAll(diagnosis.ofBrokers());
+            reports.silent().forEach((broker, why) -> warnings.add(Line.of(why, false, broker)));
+            Supplier<Boolean> mayRead = Suppliers.memoize(user::seesEverything);
+            reports.answers().forEach((broker, report) -> {
+                problems.addAll(ofBroker(broker, report.problems(), mayRead));
+                warnings.addAll(ofBroker(broker, report.warnings(), mayRead));
+            });
+        }
+        List<GroupApi.Row> groups = GroupApi.rows(user, sources.lag().take(), null);
+        return new Overview(
+                user.seesCluster(),
+                worst(problems),
+                worst(warnings),
+                (int) user.image().brokers().values().stream()
+                        .filter(BrokerState::active)
+                        .count(),
+                topics.size(),
+                Placement.Counts.of(topics),
+                Sources.traffic(reports.answers().values(), user::topic),
+                groups.size(),
+                Iterables.getFirst(groups, null));
+    }
+
+    private List<Line> ofControllers(User user) {
+        List<ControllerWatch.Member> members = sources.controllers().members();
+        if (members.stream().noneMatch(member -> member.state().equals("active"))) {
+            return List.of(Line.of(
+                    Diagnosis.NO_CONTROLLER + "; the console shows the last metadata that broker "
+                            + sources.backend().brokerId() + " has received",
+                    true,
+                    null));
+        }
+        return members.stream()
+                .filter(member -> member.state().equals("silent") && user.seesCluster())
+                .map(member -> Line.of(
+                        "controller " + member.id() + " (" + member.address() + ") does not answer", false, null))
+                .toList();
+    }
+
+    private static List<Line> ofBroker(int broker, List<String> lines, Supplier<Boolean> mayRead) {
+        if (!lines.isEmpty() && !mayRead.get()) {
+            return List.of(Line.of(
+                    "broker " + broker
+                            + " has a report; to read it, you need Describe on all topics, groups and transactional ids",
+                    false,
+                    broker));
+        }
+        return lines.stream()
+                .map(line -> Line.of("broker " + broker + ": " + line, false, broker))
+                .toList();
+    }
+
+    private static List<Line> worst(List<Line> lines) {
+        return lines.stream()
+                .sorted(Comparator.comparing(line -> !line.severe()))
+                .limit(MOST_LINES)
+                .toList();
+    }
+
+    /** {@code find}: the names that contain a text, the shortest first. */
+    Found find(User user, Request request) {
+        Function<Stream<String>, List<String>> matching =
+                names -> Rows.matching(request, names.sorted(Comparator.comparingInt(String::length)), name -> name)
+                        .rows();
+        return new Found(
+                matching.apply(user.topicsOf(user.image()).stream().map(TopicState::name)),
+                matching.apply(
+                        GroupApi.rows(user, sources.lag().take(), null).stream().map(GroupApi.Row::name)));
+    }
+}

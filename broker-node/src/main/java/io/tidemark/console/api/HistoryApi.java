@@ -1,0 +1,108 @@
+package io.tidemark.console.api;
+
+import com.google.common.primitives.Longs;
+import io.tidemark.console.cluster.Past;
+import io.tidemark.console.cluster.User;
+import io.tidemark.console.http.Refusal;
+import io.tidemark.console.http.Request;
+import io.tidemark.model.MonoTime;
+import io.tidemark.node.Moment;
+import io.tidemark.node.MonoClock;
+import io.tidemark.quorum.inspect.EventSearch;
+import io.tidemark.quorum.inspect.HistoryOutline;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** {@code history}: the events of the metadata log, and its outline for the slider. */
+record HistoryApi(Past past) {
+    /** A search ends after this time, so that a step of the slider does not wait behind it. */
+    private static final long SEARCH_MS = 60;
+
+    private static final long OUTLINE_MS = 150;
+    private static final int PARTS = 120;
+    private static final long LATEST_MS = Long.MAX_VALUE / 2;
+
+    /**
+     * @param read the share of the log that the outline covers so far; each call reads on
+     * @param changes of partitions in equal parts of the time; empty unless the user may describe everything
+     */
+    record Outline(
+            long beginsMs,
+            long nowMs,
+            long fromMs,
+            long toMs,
+            double read,
+            List<HistoryOutline.Turn> turns,
+            long[] changes) {}
+
+    EventSearch.Found events(User user, Request request) {
+        EventSearch search = search(user, request);
+        boolean forward = request.oneOf("direction", "back", "forward").equals("forward");
+        int most = (int) request.number("limit", 50, 500);
+        return past.use(
+                reading -> search.from(reading.window(), index(reading, request), forward, most, within(SEARCH_MS)));
+    }
+
+    Outline outline(User user, Request request) {
+        user.needOnCluster(AclOperation.DESCRIBE);
+        return past.use(reading -> {
+            HistoryOutline outline = reading.outline();
+            double read = outline.advance(reading.source(), reading.window(), within(OUTLINE_MS));
+            long nowMs = Math.max(System.currentTimeMillis(), user.image().timestampMs());
+            long toMs = Math.max(outline.beginsMs() + 1, Math.min(nowMs, request.number("to", nowMs, LATEST_MS)));
+            long fromMs =
+                    Math.max(outline.beginsMs(), toMs - Math.max(1, request.number("span", LATEST_MS, LATEST_MS)));
+            return new Outline(
+                    outline.beginsMs(),
+                    nowMs,
+                    fromMs,
+                    toMs,
+                    read,
+                    outline.turns(fromMs, toMs),
+                    user.seesEverything() ? outline.changes(fromMs, toMs, PARTS) : new long[0]);
+        });
+    }
+
+    /** Checks the rights, and reads the parameters {@code topic} and {@code partition}. The topic may be a deleted one. */
+    static EventSearch search(User user, Request request) {
+        user.needOnCluster(AclOperation.DESCRIBE);
+        String topic = request.text("topic", null);
+        if (topic == null) {
+            return new EventSearch(user, null, -1);
+        }
+        user.need(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+        return new EventSearch(user, topic, (int) request.number("partition", -1, Integer.MAX_VALUE));
+    }
+
+    /** Returns the time that the parameter {@code at} names; nothing for an index, and for the present. */
+    static Optional<Long> time(Request request) {
+        String at = request.text("at", "now").strip();
+        if (at.equals("now") || at.matches("\\d+")) {
+            return Optional.empty();
+        }
+        return Optional.of(Moment.parse(at, request.zone(), Instant.now())
+                .orElseThrow(() -> Refusal.badInput(
+                        "'" + at + "' is neither an index nor a time such as -10m, 10:42 or 2026-11-30T12:03:04Z"))
+                .timeMs());
+    }
+
+    /** Returns the entry that the parameter {@code at} names. It may lie ahead. */
+    static long index(Past.Reading reading, Request request) throws IOException {
+        Optional<Long> timeMs = time(request);
+        if (timeMs.isPresent()) {
+            return reading.window().indexAt(timeMs.get());
+        }
+        return Objects.requireNonNullElse(Longs.tryParse(request.text("at", "").strip()), Long.MAX_VALUE);
+    }
+
+    private static BooleanSupplier within(long ms) {
+        MonoTime began = MonoClock.SYSTEM.now();
+        return () -> MonoClock.SYSTEM.now().since(began) < ms;
+    }
+}

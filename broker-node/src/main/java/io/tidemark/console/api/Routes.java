@@ -1,0 +1,109 @@
+package io.tidemark.console.api;
+
+import com.google.common.collect.Lists;
+import io.tidemark.console.cluster.Backend;
+import io.tidemark.console.cluster.Past;
+import io.tidemark.console.cluster.User;
+import io.tidemark.console.http.Refusal;
+import io.tidemark.console.http.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+
+/** The paths of the API that need a user. Only those with GET leave the cluster as it is. */
+public final class Routes {
+    /** Calls of one kind run one at a time, except pages, so slow ones leave a worker to the others. */
+    public enum Kind {
+        PAGE,
+        SCAN,
+        HISTORY,
+        CHANGE,
+        LOGIN
+    }
+
+    /** @param path with a * for each name or number */
+    public record Route(String method, String path, Kind kind, BiFunction<User, Request, Object> handler) {
+        boolean matches(List<String> segments) {
+            String[] own = path.split("/");
+            return own.length == segments.size()
+                    && IntStream.range(0, own.length)
+                            .allMatch(i -> own[i].equals("*") || own[i].equals(segments.get(i)));
+        }
+    }
+
+    private final List<Route> routes = new ArrayList<>();
+
+    public Routes(Backend backend, Past past) {
+        Sources sources = new Sources(backend);
+        ClusterApi cluster = new ClusterApi(sources);
+        ChartApi charts = new ChartApi(sources);
+        SettingsApi settings = new SettingsApi(sources.kafka());
+        get("cluster", Kind.PAGE, cluster::overview);
+        get("find", Kind.PAGE, cluster::find);
+        get("charts", Kind.PAGE, charts::ofBrokers);
+        get("brokers", Kind.PAGE, new BrokerApi(sources)::nodes);
+        get("brokers/*/settings", Kind.PAGE, settings::ofBroker);
+        get("balance", Kind.PAGE, new BalanceApi(sources)::balance);
+
+        TopicApi topics = new TopicApi(sources);
+        TopicChanges changes = new TopicChanges(sources.kafka());
+        RecordApi records = new RecordApi(sources.kafka());
+        get("topics", Kind.PAGE, topics::list);
+        get("topics/*", Kind.PAGE, topics::one);
+        get("topics/*/charts", Kind.PAGE, charts::ofTopic);
+        get("topics/*/partitions", Kind.PAGE, topics::partitions);
+        get("topics/*/partitions/*", Kind.PAGE, topics::why);
+        get("topics/*/settings", Kind.PAGE, settings::ofTopic);
+        get("topics/*/records", Kind.SCAN, records::page);
+        get("topics/*/records/*/*", Kind.SCAN, records::download);
+        change("POST", "topics", changes::create);
+        change("DELETE", "topics/*", changes::delete);
+        change("POST", "topics/*/settings", settings::change);
+        change("POST", "topics/*/records", changes::write);
+
+        GroupApi groups = new GroupApi(sources);
+        SeekApi seeks = new SeekApi(sources);
+        get("groups", Kind.PAGE, groups::list);
+        get("groups/*", Kind.PAGE, groups::one);
+        get("groups/*/charts", Kind.PAGE, charts::ofGroup);
+        get("groups/*/seek", Kind.CHANGE, seeks::preview);
+        change("POST", "groups/*/seek", seeks::seek);
+
+        HistoryApi history = new HistoryApi(past);
+        get("history", Kind.HISTORY, history::events);
+        get("history/outline", Kind.HISTORY, history::outline);
+        get("state", Kind.HISTORY, new StateApi(past)::at);
+
+        AccessApi access = new AccessApi(sources.kafka());
+        get("access", Kind.PAGE, access::acls);
+        get("access/users", Kind.PAGE, access::users);
+        get("access/quotas", Kind.PAGE, access::quotas);
+    }
+
+    private void get(String path, Kind kind, BiFunction<User, Request, Object> handler) {
+        routes.add(new Route("GET", path, kind, handler));
+    }
+
+    private void change(String method, String path, BiFunction<User, Request, Object> handler) {
+        routes.add(new Route(method, path, Kind.CHANGE, handler));
+    }
+
+    public List<Route> all() {
+        return List.copyOf(routes);
+    }
+
+    /** Throws a Refusal if there is no such route. */
+    public Route find(Request request) {
+        List<Route> atPath =
+                routes.stream().filter(route -> route.matches(request.path())).toList();
+        if (atPath.isEmpty()) {
+            throw new Refusal(404, "the API has no such path; docs/reference/console-api.md lists all");
+        }
+        return atPath.stream()
+                .filter(route -> route.method().equals(request.method()))
+                .findFirst()
+                .orElseThrow(() -> new Refusal(
+                        405, "this path takes " + String.join(" and ", Lists.transform(atPath, Route::method))));
+    }
+}

@@ -1,0 +1,36 @@
+package io.tidemark.console.cluster;
+
+import io.tidemark.broker.controllers.link.LinkSettings;
+import io.tidemark.broker.controllers.link.QuorumLink;
+import io.tidemark.broker.net.relay.Relay;
+import io.tidemark.broker.security.access.Authorization;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Departures;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The parts of its broker that the console uses.
+ *
+ * @param requests carries the requests of users, and {@code questions} those of the console itself
+ */
+public record Backend(
+        int brokerId,
+        Supplier<ClusterImage> image,
+        Departures departures,
+        Optional<Authorization> authorization,
+        Relay requests,
+        Relay questions,
+        QuorumLink quorum,
+        LinkSettings link) {
+    /** The ids of the brokers that are not fenced, and of this one. */
+    public List<Integer> reachable() {
+        return image.get().brokers().values().stream()
+                .filter(broker -> !broker.fenced() || broker.id() == brokerId)
+                .map(BrokerState::id)
+                .sorted()
+                .toList();
+    }
+}

@@ -1,0 +1,99 @@
+package io.tidemark.console.cluster;
+
+import com.google.common.base.Strings;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.tidemark.console.http.Refusal;
+import io.tidemark.model.MonoTime;
+import io.tidemark.node.MonoClock;
+import java.io.IOException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/** Sends Kafka's requests under the principal of a user. Blocks. Thread-safe. */
+public final class KafkaCalls {
+    /** The time that a request gives a broker for a change. */
+    public static final int CHANGE_MS = 8_000;
+
+    private static final long READ_MS = 2_000;
+
+    private record Client(KafkaPrincipal principal, int broker) {}
+
+    private final Backend backend;
+
+    /** A broker cannot mute a user without a connection, so the console keeps the pause that a quota asks for. */
+    private final Cache<Client, MonoTime> mutedUntil =
+            CacheBuilder.newBuilder().maximumSize(10_000).build();
+
+    public KafkaCalls(Backend backend) {
+        this.backend = backend;
+    }
+
+    /** The broker for requests that any broker serves. */
+    public int here() {
+        return backend.brokerId();
+    }
+
+    /** Throws a Refusal if there is no response. */
+    public <R> R read(User user, int broker, AbstractRequest request, Class<R> type) {
+        try {
+            return type.cast(call(user, broker, request, READ_MS).data());
+        } catch (IOException e) {
+            throw Refusal.unavailable(e.getMessage());
+        }
+    }
+
+    /** Like {@link #read}, with more patience. */
+    public <R> R change(User user, int broker, AbstractRequest request, Class<R> type) {
+        try {
+            return type.cast(call(user, broker, request, CHANGE_MS + READ_MS).data());
+        } catch (IOException e) {
+            throw Refusal.unavailable(e.getMessage() + "; the change may still take effect");
+        }
+    }
+
+    private AbstractResponse call(User user, int broker, AbstractRequest request, long patienceMs) throws IOException {
+        Client client = new Client(user.caller().principal(), broker);
+        MonoTime until = mutedUntil.getIfPresent(client);
+        long leftMs = until == null ? 0 : until.since(MonoClock.SYSTEM.now());
+        if (leftMs > 0) {
+            throw new Refusal(
+                    429,
+                    client.principal() + " has used up a quota on broker " + broker + "; try again in "
+                            + (leftMs / 1_000 + 1) + " s");
+        }
+        AbstractResponse response =
+                backend.requests().send(broker, user.caller(), request).await(patienceMs);
+        if (response.throttleTimeMs() > 0) {
+            mutedUntil.put(client, MonoClock.SYSTEM.now().plus(response.throttleTimeMs()));
+        }
+        return response;
+    }
+
+    /**
+     * Throws a Refusal unless the code is 0.
+     *
+     * @param deed completes "cannot"
+     * @param message of the response; may be null
+     */
+    public static void check(String deed, short code, String message) {
+        Errors error = Errors.forCode(code);
+        if (error.exception() instanceof AuthorizationException) {
+            throw new Refusal(403, "cannot " + deed + ": this user needs an ACL for that (" + error + ")");
+        }
+        int status = switch (error) {
+            case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, GROUP_ID_NOT_FOUND -> 404;
+            case TOPIC_ALREADY_EXISTS -> 409;
+            case THROTTLING_QUOTA_EXCEEDED -> 429;
+            default -> error.exception() instanceof RetriableException ? 503 : 400;
+        };
+        if (error != Errors.NONE) {
+            throw new Refusal(
+                    status, "cannot " + deed + ": " + (Strings.isNullOrEmpty(message) ? error.message() : message));
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.tidemark.console.cluster;
+
+import io.tidemark.broker.controllers.link.LinkSettings;
+import io.tidemark.config.QuorumVoter;
+import io.tidemark.console.http.Refusal;
+import io.tidemark.model.codec.QueryCodec;
+import io.tidemark.quorum.inspect.HistoryOutline;
+import io.tidemark.quorum.inspect.HistoryWindow;
+import io.tidemark.quorum.ratis.ControllerClient;
+import io.tidemark.quorum.ratis.LiveSource;
+import java.io.IOException;
+import java.util.Iterator;
+import org.apache.kafka.common.utils.Utils;
+
+/** Reads the metadata history from any controller that answers, and keeps a part of it. Blocks. Not thread-safe. */
+public final class Past implements AutoCloseable {
+    private static final long CACHE_BYTES = 40 << 20;
+    private static final long TIMEOUT_MS = 5_000;
+
+    /** The history of one controller. Others may have other gaps, so nothing is carried over to them. */
+    public record Reading(LiveSource source, HistoryWindow window, HistoryOutline outline) {}
+
+    /** Work that reads the history. */
+    public interface Use<T> {
+        T of(Reading reading) throws IOException;
+    }
+
+    private final Backend backend;
+    private Reading reading;
+
+    /** True if the last use has found the controller behind this broker. */
+    private boolean behind;
+
+    private boolean used;
+
+    public Past(Backend backend) {
+        this.backend = backend;
+    }
+
+    /** Throws a Refusal if no controller can serve it. */
+    public <T> T use(Use<T> use) {
+        used = true;
+        String problem = "";
+        Iterator<QuorumVoter> controllers = backend.quorum().controllers().iterator();
+        while (reading != null || controllers.hasNext()) {
+            try {
+                if (reading == null) {
+                    connect(controllers.next());
+                } else {
+                    catchUp();
+                }
+                return use.of(reading);
+            } catch (IOException | QueryCodec.QueryFailedException e) {
+                problem = ControllerClient.firstLine(e);
+                close();
+            }
+        }
+        throw Refusal.unavailable(
+                "the controllers keep the history, and none of them answers (" + problem + "); start one");
+    }
+
+    private void connect(QuorumVoter controller) throws IOException {
+        LinkSettings link = backend.link();
+        LiveSource source = LiveSource.ofBroker(controller, link.clusterId(), link.rpc(), link.identity(), TIMEOUT_MS);
+        reading = new Reading(source, new HistoryWindow(source, CACHE_BYTES), new HistoryOutline());
+        behind = false;
+    }
+
+    private void catchUp() throws IOException {
+        long wanted = backend.image().get().index();
+        long had = reading.source().committed();
+        if (had < wanted) {
+            reading.source().refresh();
+            if (behind && reading.source().committed() == had) {
+                throw new IOException(reading.source().name() + " has fallen behind");
+            }
+        }
+        behind = reading.source().committed() < wanted;
+    }
+
+    /** Closes unless the history was used since the last call. */
+    public void closeIfUnused() {
+        if (!used) {
+            close();
+        }
+        used = false;
+    }
+
+    /** Frees the memory and the connection. The next use begins anew. */
+    @Override
+    public void close() {
+        if (reading != null) {
+            Utils.closeQuietly(reading.source(), "the reader of the history");
+            reading = null;
+        }
+    }
+}

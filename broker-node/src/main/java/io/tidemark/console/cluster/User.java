@@ -1,0 +1,118 @@
+package io.tidemark.console.cluster;
+
+import io.tidemark.broker.net.Caller;
+import io.tidemark.broker.security.access.Decisions;
+import io.tidemark.broker.security.access.Rights;
+import io.tidemark.console.http.Refusal;
+import io.tidemark.model.metadata.Acl;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.TopicState;
+import io.tidemark.quorum.inspect.Sight;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.internals.SecurityUtils;
+
+/** The user of one call of the API, with the rights that the broker's authorizer gives, at one image. Not thread-safe. */
+public final class User implements Sight {
+    private static final Comparator<TopicState> INTERNAL_LAST = Comparator.comparing(
+                    (TopicState topic) -> Topic.isInternal(topic.name()))
+            .thenComparing(TopicState::name);
+
+    private final Caller caller;
+    private final Rights rights;
+    private final ClusterImage image;
+    private final Map<String, Boolean> described = new HashMap<>();
+
+    public User(Caller caller, Backend backend) {
+        this.caller = caller;
+        this.image = backend.image().get();
+        this.rights = backend.authorization()
+                .map(authorizer -> authorizer.rightsOf(caller.asking(ApiKeys.ENVELOPE), false, new Decisions()))
+                .orElse(Rights.ALL);
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    public ClusterImage image() {
+        return image;
+    }
+
+    /** A filter: unlike {@link #need}, it leaves no line in the authorizer's log. */
+    public boolean sees(ResourceType type, String name) {
+        return rights.has(AclOperation.DESCRIBE, type, name);
+    }
+
+    public boolean seesCluster() {
+        return rights.hasOnCluster(AclOperation.DESCRIBE);
+    }
+
+    /** True if the user may read texts that can name any topic, group or transactional id. */
+    public boolean seesEverything() {
+        Set<ResourceType> named = EnumSet.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
+        return !rights.limited()
+                || named.stream().allMatch(type -> sees(type, Acl.WILDCARD))
+                        && image.topics().values().stream().allMatch(topic -> topic(topic.name()))
+                        && image.access().acls().values().stream()
+                                .filter(acl -> named.contains(ResourceType.fromCode(acl.resourceType())))
+                                .allMatch(acl -> sees(ResourceType.fromCode(acl.resourceType()), acl.name()));
+    }
+
+    @Override
+    public boolean topic(String name) {
+        return !rights.limited() || described.computeIfAbsent(name, first -> sees(ResourceType.TOPIC, name));
+    }
+
+    @Override
+    public boolean settings(ConfigResource resource) {
+        return switch (resource.type()) {
+            case TOPIC -> rights.has(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, resource.name());
+            case GROUP -> rights.has(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, resource.name());
+            case BROKER, CLIENT_METRICS -> rights.hasOnCluster(AclOperation.DESCRIBE_CONFIGS);
+        };
+    }
+
+    /** Returns the topics of that image that the user may describe, by name, and the internal ones last. */
+    public List<TopicState> topicsOf(ClusterImage state) {
+        return state.topics().values().stream()
+                .filter(topic -> topic(topic.name()))
+                .sorted(INTERNAL_LAST)
+                .toList();
+    }
+
+    /** Throws a Refusal unless the user has the right. */
+    public void need(AclOperation operation, ResourceType type, String name) {
+        if (!rights.may(operation, type, name)) {
+            throw new Refusal(
+                    403,
+                    caller.principal() + " needs the right " + SecurityUtils.operationName(operation) + " on the "
+                            + type.name().toLowerCase(Locale.ROOT) + (type == ResourceType.CLUSTER ? "" : " " + name));
+        }
+    }
+
+    public void needOnCluster(AclOperation operation) {
+        need(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    }
+
+    /** The right is checked first, so that a refusal does not reveal whether the topic exists. */
+    public TopicState needTopic(AclOperation operation, String name) {
+        need(operation, ResourceType.TOPIC, name);
+        TopicState topic = image.topic(name);
+        if (topic == null) {
+            throw new Refusal(404, "the topic " + name + " does not exist");
+        }
+        return topic;
+    }
+}

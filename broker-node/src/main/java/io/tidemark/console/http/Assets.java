@@ -1,0 +1,102 @@
+package io.tidemark.console.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPOutputStream;
+
+/** The files of the pages, from the jars of the broker. Thread-safe. */
+final class Assets {
+    private static final String OWN = "/io/tidemark/console/pages";
+    private static final Pattern OWN_FILE = Pattern.compile("(/[a-z-]+){1,2}\\.(html|js|css|svg)");
+    private static final Pattern IMPORT_MAP = Pattern.compile("<script type=\"importmap\">(.*)</script>");
+    private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.9/";
+    private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/";
+    private static final Map<String, String> LIBRARIES = Map.of(
+            "/lib/preact.js", PREACT + "dist/preact.module.js",
+            "/lib/hooks.js", PREACT + "hooks/dist/hooks.module.js",
+            "/lib/uplot.js", UPLOT + "dist/uPlot.iife.min.js",
+            "/lib/uplot.css", UPLOT + "dist/uPlot.min.css");
+    private static final Map<String, String> TYPES =
+            Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
+
+    private record Asset(String type, byte[] plain, byte[] packed, String tag) {}
+
+    private final Map<String, Asset> loaded = new ConcurrentHashMap<>();
+    private final String policy;
+
+    Assets() {
+        String imports = IMPORT_MAP
+                .matcher(new String(find("/").plain(), UTF_8))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+        String hash = Base64.getEncoder()
+                .encodeToString(Hashing.sha256().hashString(imports, UTF_8).asBytes());
+        policy = "default-src 'none'; script-src 'self' 'sha256-" + hash + "'; style-src 'self'; img-src 'self';"
+                + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    }
+
+    /** The content security policy: only these files, and no frames. */
+    String policy() {
+        return policy;
+    }
+
+    Response answer(String path, HttpHeaders asked) {
+        Asset asset = find(path);
+        if (asset == null) {
+            throw new Refusal(404, "there is no such file; the console begins at /");
+        }
+        Map<String, String> headers =
+                new HashMap<>(Map.of("ETag", asset.tag(), "Cache-Control", "no-cache", "Vary", "Accept-Encoding"));
+        if (asset.tag().equals(asked.get(HttpHeaderNames.IF_NONE_MATCH))) {
+            return new Response(304, asset.type(), new byte[0], headers);
+        }
+        boolean packed = asked.containsValue(HttpHeaderNames.ACCEPT_ENCODING, "gzip", true);
+        if (packed) {
+            headers.put("Content-Encoding", "gzip");
+        }
+        return new Response(200, asset.type(), packed ? asset.packed() : asset.plain(), headers);
+    }
+
+    private Asset find(String path) {
+        String file = path.equals("/") ? "/index.html" : path;
+        return OWN_FILE.matcher(file).matches()
+                ? loaded.computeIfAbsent(LIBRARIES.getOrDefault(file, OWN + file), Assets::load)
+                : null;
+    }
+
+    private static Asset load(String resource) {
+        try (InputStream in = Assets.class.getResourceAsStream(resource)) {
+            if (in == null) {
+                return null;
+            }
+            byte[] plain = in.readAllBytes();
+            ByteArrayOutputStream packed = new ByteArrayOutputStream();
+            try (OutputStream out = new GZIPOutputStream(packed)) {
+                out.write(plain);
+            }
+            String type = TYPES.get(resource.substring(resource.lastIndexOf('.') + 1)) + "; charset=utf-8";
+            return new Asset(
+                    type,
+                    plain,
+                    packed.toByteArray(),
+                    "W/\"" + Hashing.murmur3_128().hashBytes(plain) + "\"");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

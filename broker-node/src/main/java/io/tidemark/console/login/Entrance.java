@@ -1,0 +1,159 @@
+package io.tidemark.console.login;
+
+import com.google.common.base.Strings;
+import com.google.common.base.Ticker;
+import io.tidemark.broker.net.Caller;
+import io.tidemark.broker.net.ListenerSecurity;
+import io.tidemark.broker.security.login.Login;
+import io.tidemark.broker.security.login.Remote;
+import io.tidemark.config.Listener;
+import io.tidemark.console.http.Refusal;
+import io.tidemark.console.http.Request;
+import io.tidemark.model.metadata.AccessState;
+import io.tidemark.model.metadata.ScramKeys;
+import io.tidemark.model.metadata.ScramUser;
+import io.tidemark.node.Complaints;
+import io.tidemark.tls.NodeName;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.auth.SslAuthenticationContext;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+
+/** Names the user of each request as the console's listener would name a client. Keeps no password. */
+public final class Entrance {
+    /** Either a user with a password, or an OAuth token. */
+    record Credential(String user, String password, String token) {
+        @Override
+        public String toString() {
+            return "a credential";
+        }
+    }
+
+    private final Listener listener;
+    private final Optional<ListenerSecurity> security;
+    private final Supplier<AccessState> access;
+    private final Sessions sessions = new Sessions(Ticker.systemTicker());
+    private final FailedLogins failures = new FailedLogins(Ticker.systemTicker());
+    private final Complaints complaints = new Complaints();
+
+    /** @param security empty for a plain listener */
+    public Entrance(Listener listener, Optional<ListenerSecurity> security, Supplier<AccessState> access) {
+        this.listener = listener;
+        this.security = security;
+        this.access = access;
+    }
+
+    /** Returns nothing if the user has to log in first. */
+    public Optional<Caller> caller(Request request) {
+        Optional<KafkaPrincipal> principal = listener.protocol().logsIn()
+                ? sessions.find(request.token())
+                : Optional.of(
+                        security.map(rules -> withoutLogin(rules, request)).orElse(KafkaPrincipal.ANONYMOUS));
+        return principal.map(known -> new Caller(
+                known,
+                request.address(),
+                listener.name(),
+                SecurityProtocol.forName(listener.protocol().name())));
+    }
+
+    private KafkaPrincipal withoutLogin(ListenerSecurity rules, Request request) {
+        if (request.tls()
+                .map(rules::node)
+                .filter(node -> node.role() != NodeName.Role.OPERATOR)
+                .isPresent()) {
+            throw new Refusal(403, "the certificate is that of a node; use an operator's");
+        }
+        try {
+            return Objects.requireNonNull(rules.principals()
+                    .of(
+                            request.tls().isPresent()
+                                    ? new SslAuthenticationContext(
+                                            request.tls().get(), request.address(), listener.name())
+                                    : new PlaintextAuthenticationContext(request.address(), listener.name())));
+        } catch (RuntimeException e) {
+            throw new Refusal(
+                    403, "the browser has no principal; see ssl.principal.mapping.rules and principal.builder.class");
+        }
+    }
+
+    /** Returns "password", "token", both or none. */
+    public List<String> methods() {
+        return Stream.of("password", "token")
+                .filter(method -> !mechanisms(method.equals("token")).isEmpty())
+                .toList();
+    }
+
+    private List<String> mechanisms(boolean ofTokens) {
+        return security.stream()
+                .flatMap(rules -> rules.mechanisms().stream())
+                .filter(name -> ofTokens
+                        ? name.equals(SaslExchange.OAUTH)
+                        : name.equals(SaslExchange.PLAIN) || ScramMechanism.isScram(name))
+                .toList();
+    }
+
+    /** Says why nobody can log in over this connection; null if somebody can. */
+    public String obstacle(Request request) {
+        if (methods().isEmpty()) {
+            return "the listener " + listener.name()
+                    + " takes neither passwords nor tokens; name another one in console.listener";
+        }
+        return request.tls().isPresent() || request.address().isLoopbackAddress()
+                ? null
+                : "the password would cross the network unencrypted; use the tunnel of 'tidemark console', or a listener with SASL_SSL";
+    }
+
+    /** Returns the token of a new session. Blocks. Called one at a time, so that parallel guesses are slowed too. */
+    public String logIn(Request request) {
+        if (obstacle(request) != null) {
+            throw new Refusal(403, obstacle(request));
+        }
+        Credential given = request.json(Credential.class);
+        boolean byToken = given.token() != null;
+        String secret = byToken ? given.token().strip() : given.password();
+        if (Strings.isNullOrEmpty(secret) || !byToken && Strings.isNullOrEmpty(given.user())) {
+            throw Refusal.badInput("give a user and a password, or a token");
+        }
+        failures.admit(request.address());
+        Remote browser = new Remote(request.address().getHostAddress(), request.address(), request.tls());
+        String reason = "the listener has no such mechanism";
+        for (String mechanism : mechanisms(byToken)) {
+            BooleanSupplier unchanged = watch(mechanism, given.user());
+            Login login =
+                    security.flatMap(ListenerSecurity::logins).orElseThrow().login(browser);
+            Login.Step step = SaslExchange.run(login, mechanism, given.user(), secret);
+            if (step instanceof Login.Succeeded in) {
+                return sessions.begin(
+                        in.principal(),
+                        () -> unchanged.getAsBoolean()
+                                && (in.renewNanos() == null || System.nanoTime() - in.renewNanos() < 0));
+            }
+            reason = ((Login.Failed) step).reason();
+        }
+        failures.failed(request.address());
+        complaints.log("a login at the console from " + browser.host() + " failed: " + reason);
+        throw new Refusal(401, byToken ? "the token is not valid" : "the user or the password is wrong");
+    }
+
+    /** The result is true for as long as the user's SCRAM credential stays as it is now. */
+    private BooleanSupplier watch(String mechanism, String user) {
+        if (!ScramMechanism.isScram(mechanism)) {
+            return () -> true;
+        }
+        ScramUser name =
+                new ScramUser(user, ScramMechanism.forMechanismName(mechanism).type());
+        ScramKeys keys = access.get().credentials().get(name);
+        return () -> keys != null && keys.equals(access.get().credentials().get(name));
+    }
+
+    public void logOut(Request request) {
+        sessions.end(request.token());
+    }
+}

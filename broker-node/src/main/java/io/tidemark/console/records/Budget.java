@@ -1,0 +1,31 @@
+package io.tidemark.console.records;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+
+/** The bytes and the time that one request may spend on records. Unpacked bytes count. */
+final class Budget {
+    static final long BYTES = 64 << 20;
+    private static final long NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Ends the reading of a batch. */
+    static final class Spent extends IOException {}
+
+    private final long began = System.nanoTime();
+    private long used;
+
+    void take(long bytes) throws Spent {
+        if (used + bytes > BYTES) {
+            throw new Spent();
+        }
+        used += bytes;
+    }
+
+    long used() {
+        return used;
+    }
+
+    boolean hasTime() {
+        return System.nanoTime() - began < NANOS;
+    }
+}

@@ -1,0 +1,25 @@
+package io.tidemark.console.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+
+/**
+ * Selects records by their bytes. Each part may be null.
+ *
+ * @param key equals the whole key
+ * @param contains is found in the key, the value or a header
+ */
+public record Filter(byte[] key, byte[] headerName, byte[] headerValue, byte[] contains) {
+    public static final Filter NONE = new Filter(null, null, null, null);
+
+    /** @param header NAME or NAME=VALUE */
+    public static Filter of(String key, String header, String contains) {
+        String[] parts = header == null ? new String[2] : Arrays.copyOf(header.split("=", 2), 2);
+        return new Filter(bytes(key), bytes(parts[0]), bytes(parts[1]), bytes(contains));
+    }
+
+    private static byte[] bytes(String text) {
+        return text == null ? null : text.getBytes(UTF_8);
+    }
+}

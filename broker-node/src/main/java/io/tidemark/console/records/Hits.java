@@ -1,0 +1,52 @@
+package io.tidemark.console.records;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Keeps one page of the records that a scan finds in several partitions: the oldest ones, or the newest. */
+final class Hits {
+    static final int PAGE = 50;
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /**
+     * @param rank the largest timestamp up to this record, so that the records of a partition keep their order
+     * @param transaction "committed", "aborted", "undecided", or null
+     */
+    record Hit(int partition, long rank, String transaction, RecordStream.Parsed record) {}
+
+    private final NavigableSet<Hit> kept;
+    private int bytes;
+
+    /** The best hit that found no room; null while all have. */
+    private Hit dropped;
+
+    Hits(boolean newest) {
+        Comparator<Hit> oldestFirst = Comparator.comparingLong(Hit::rank)
+                .thenComparingInt(Hit::partition)
+                .thenComparingLong(hit -> hit.record().offset());
+        this.kept = new TreeSet<>(newest ? oldestFirst.reversed() : oldestFirst);
+    }
+
+    /** True if the page is full, and ends before this record. */
+    boolean endsBefore(Hit hit) {
+        return dropped != null && kept.comparator().compare(hit, dropped) > 0;
+    }
+
+    /** @param displaced receives the hits that leave the page, perhaps this one */
+    void add(Hit hit, Consumer<Hit> displaced) {
+        kept.add(hit);
+        bytes += hit.record().keptBytes();
+        while (kept.size() > PAGE || kept.size() > 1 && bytes > PAGE_BYTES) {
+            dropped = kept.pollLast();
+            bytes -= dropped.record().keptBytes();
+            displaced.accept(dropped);
+        }
+    }
+
+    Collection<Hit> page() {
+        return kept;
+    }
+}

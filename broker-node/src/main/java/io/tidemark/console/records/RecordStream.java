@@ -1,0 +1,176 @@
+package io.tidemark.console.records;
+
+import com.google.common.io.ByteStreams;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/**
+ * Reads the records of one batch while it is unpacked, and tests them against a filter. Keeps only the beginning of each
+ * field, so the memory does not depend on the lengths that the batch claims. Kafka's own reader would allocate those.
+ */
+final class RecordStream implements Closeable {
+    static final int SHOWN_BYTES = 64 << 10;
+    private static final int MOST_HEADERS = 100;
+
+    /** The beginning of a field of that size. */
+    record Bytes(byte[] head, int size) {}
+
+    record Header(Bytes name, Bytes value) {}
+
+    /** @param moreHeaders the number of headers that are left out */
+    record Parsed(
+            long offset,
+            long timestampMs,
+            boolean matches,
+            Bytes key,
+            Bytes value,
+            List<Header> headers,
+            int moreHeaders,
+            int keptBytes) {}
+
+    private final DefaultRecordBatch batch;
+    private final InputStream in;
+    private final Filter filter;
+    private final String needle;
+    private final Budget budget;
+    private final int keptOfValue;
+    private int read;
+
+    // Of the record that is being read.
+    private int left;
+    private boolean contained;
+
+    RecordStream(DefaultRecordBatch batch, BufferSupplier buffers, Filter filter, Budget budget, int keptOfValue) {
+        this.batch = batch;
+        this.in = batch.recordInputStream(buffers);
+        this.filter = filter;
+        this.needle = filter.contains() == null ? null : new String(filter.contains(), StandardCharsets.ISO_8859_1);
+        this.budget = budget;
+        this.keptOfValue = keptOfValue;
+    }
+
+    /** Returns the next record at or behind that offset; null at the end of the batch. */
+    Parsed next(long from) throws IOException {
+        while (read < batch.countOrNull()) {
+            left = Integer.MAX_VALUE;
+            left = Math.toIntExact(number());
+            budget.take(Math.max(0, left));
+            bytes(1); // The attributes have no meaning.
+            long timestampMs = batch.baseTimestamp() + number();
+            long delta = number();
+            // A client can write any deltas. Only those that compaction has written can be trusted.
+            boolean thinned = batch.countOrNull() <= batch.lastOffset() - batch.baseOffset();
+            long offset = batch.baseOffset() + (thinned ? delta : read);
+            read++;
+            Parsed parsed = offset < from
+                    ? null
+                    : content(
+                            offset,
+                            batch.timestampType() == TimestampType.LOG_APPEND_TIME
+                                    ? batch.maxTimestamp()
+                                    : timestampMs);
+            in.skipNBytes(left);
+            if (parsed != null) {
+                return parsed;
+            }
+        }
+        return null;
+    }
+
+    private Parsed content(long offset, long timestampMs) throws IOException {
+        contained = needle == null;
+        Bytes key = field(SHOWN_BYTES);
+        if (!is(key, filter.key())) {
+            return new Parsed(offset, timestampMs, false, null, null, List.of(), 0, 0);
+        }
+        Bytes value = field(keptOfValue);
+        List<Header> headers = new ArrayList<>();
+        boolean hasHeader = filter.headerName() == null;
+        int headerBytes = 0;
+        long count = number();
+        for (long i = 0; i < count; i++) {
+            Header header = new Header(field(SHOWN_BYTES), field(SHOWN_BYTES));
+            hasHeader |= is(header.name(), filter.headerName()) && is(header.value(), filter.headerValue());
+            if (headers.size() < MOST_HEADERS && headerBytes < SHOWN_BYTES) {
+                headers.add(header);
+                headerBytes += kept(header.name()) + kept(header.value());
+            }
+        }
+        return new Parsed(
+                offset,
+                timestampMs,
+                contained && hasHeader,
+                key,
+                value,
+                headers,
+                (int) count - headers.size(),
+                kept(key) + kept(value) + headerBytes);
+    }
+
+    private static int kept(Bytes field) {
+        return field == null ? 0 : field.head().length;
+    }
+
+    private static boolean is(Bytes field, byte[] wanted) {
+        return wanted == null || field != null && field.size() == wanted.length && Arrays.equals(field.head(), wanted);
+    }
+
+    private Bytes field(int kept) throws IOException {
+        int size = Math.toIntExact(number());
+        if (size < 0) {
+            return null;
+        }
+        byte[] head = bytes(Math.min(size, kept));
+        String tail = search("", head);
+        for (int rest = size - head.length; rest > 0; rest -= SHOWN_BYTES) {
+            tail = search(tail, bytes(Math.min(rest, SHOWN_BYTES)));
+        }
+        return new Bytes(head, size);
+    }
+
+    /** Returns the end of the bytes, in which a match may begin. One character stands for one byte. */
+    private String search(String tail, byte[] more) {
+        if (contained) {
+            return "";
+        }
+        String text = tail + new String(more, StandardCharsets.ISO_8859_1);
+        contained = text.contains(needle);
+        return text.substring(Math.max(0, text.length() - needle.length()));
+    }
+
+    private byte[] bytes(int count) throws IOException {
+        if (count > left) {
+            throw new EOFException();
+        }
+        left -= count;
+        byte[] bytes = new byte[count];
+        ByteStreams.readFully(in, bytes);
+        return bytes;
+    }
+
+    private long number() throws IOException {
+        long zigzag = 0;
+        for (int shift = 0; shift < Long.SIZE && left-- > 0; shift += 7) {
+            int next = in.read();
+            zigzag |= (next & 0x7fL) << shift;
+            if (next >= 0 && next < 0x80) {
+                return (zigzag >>> 1) ^ -(zigzag & 1);
+            }
+        }
+        throw new EOFException();
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}

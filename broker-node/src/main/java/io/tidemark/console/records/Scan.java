@@ -1,0 +1,250 @@
+package io.tidemark.console.records;
+
+import com.google.common.collect.Lists;
+import io.tidemark.broker.api.ClusterView;
+import io.tidemark.console.cluster.KafkaCalls;
+import io.tidemark.console.cluster.OffsetLookup;
+import io.tidemark.console.http.Refusal;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/** Reads the partitions of a topic as a consumer without a group, until a page is full or the {@link Budget} is spent. */
+public final class Scan {
+    private static final int FETCH_BYTES = 1 << 20;
+    private static final int PARTITIONS_IN_A_FETCH = 64;
+    private static final int MOST_DOWNLOAD_BYTES = 16 << 20;
+
+    private static final class Place {
+        final int partition;
+        final long end;
+        long next;
+        long rank = Long.MIN_VALUE;
+
+        /** Only read_committed reveals aborted records, so the scan uses it up to the last stable offset. */
+        boolean stable = true;
+
+        /** True if the rest belongs to a later page. */
+        boolean paused;
+
+        boolean failed;
+
+        Place(int partition, long next, long end) {
+            this.partition = partition;
+            this.next = next;
+            this.end = end;
+        }
+
+        boolean open() {
+            return next < end && !paused && !failed;
+        }
+    }
+
+    private final OffsetLookup source;
+    private final Filter filter;
+    private final boolean newest;
+    private final Budget budget = new Budget();
+    private final BufferSupplier buffers = BufferSupplier.create();
+    private final Map<Integer, Place> places = new LinkedHashMap<>();
+    private final Hits hits;
+    private int keptOfValue = RecordStream.SHOWN_BYTES;
+    private long scanned;
+    private boolean spent;
+
+    /** @param newest true to keep the newest records, and drop the others for good */
+    public Scan(OffsetLookup source, Filter filter, boolean newest) {
+        this.source = source;
+        this.filter = filter;
+        this.newest = newest;
+        this.hits = new Hits(newest);
+    }
+
+    /** Returns the whole value of one record; nothing if there is no such record, or it has no value. */
+    public static Optional<byte[]> value(OffsetLookup source, int partition, long offset) {
+        Scan scan = new Scan(source, Filter.NONE, false);
+        scan.keptOfValue = MOST_DOWNLOAD_BYTES;
+        scan.read(new HashMap<>(Map.of(partition, offset)), Map.of(partition, offset + 1));
+        Optional<RecordStream.Bytes> value =
+                scan.hits.page().stream().findFirst().map(hit -> hit.record().value());
+        if (value.isPresent() && value.get().size() > MOST_DOWNLOAD_BYTES) {
+            throw new Refusal(413, "the value is larger than 16 MB; read it with 'tidemark consume'");
+        }
+        return value.map(RecordStream.Bytes::head);
+    }
+
+    /** Reads the partitions that have an end, and moves their {@code positions} behind the page. */
+    public void read(Map<Integer, Long> positions, Map<Integer, Long> ends) {
+        positions.forEach((partition, next) ->
+                places.put(partition, new Place(partition, next, ends.getOrDefault(partition, next))));
+        // Kafka's Java producer would have put the key there, and the search goes on in the others.
+        Place likely = filter.key() == null
+                ? null
+                : places.get(Utils.toPositive(Utils.murmur2(filter.key()))
+                        % source.topic().partitions().size());
+        while (likely != null && likely.open() && goesOn()) {
+            fetch(List.of(likely));
+        }
+        for (List<List<Place>> round = round(); !round.isEmpty() && goesOn(); round = round()) {
+            round.stream().takeWhile(some -> goesOn()).forEach(this::fetch);
+        }
+        positions.replaceAll((partition, before) -> places.get(partition).next);
+    }
+
+    private boolean goesOn() {
+        return !spent && budget.hasTime();
+    }
+
+    private List<List<Place>> round() {
+        return places.values().stream()
+                .filter(Place::open)
+                .collect(Collectors.groupingBy(place -> List.of(leader(place), place.stable)))
+                .values()
+                .stream()
+                .flatMap(alike -> Lists.partition(alike, PARTITIONS_IN_A_FETCH).stream())
+                .toList();
+    }
+
+    private int leader(Place place) {
+        return source.topic().partition(place.partition).leader();
+    }
+
+    private void fetch(List<Place> some) {
+        FetchRequestData.FetchTopic rows = new FetchRequestData.FetchTopic()
+                .setTopicId(ClusterView.uuid(source.topic().id()));
+        some.forEach(place -> rows.partitions()
+                .add(new FetchRequestData.FetchPartition()
+                        .setPartition(place.partition)
+                        .setFetchOffset(place.next)
+                        .setPartitionMaxBytes(FETCH_BYTES / some.size())));
+        IsolationLevel isolation = some.get(0).stable ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
+        FetchRequest request = new FetchRequest(
+                new FetchRequestData()
+                        .setMaxBytes(FETCH_BYTES)
+                        .setIsolationLevel(isolation.id())
+                        .setTopics(List.of(rows)),
+                ApiKeys.FETCH.latestVersion(false));
+        FetchResponseData response;
+        try {
+            response = source.kafka().read(source.user(), leader(some.get(0)), request, FetchResponseData.class);
+            KafkaCalls.check("fetch", response.errorCode(), null);
+        } catch (Refusal e) {
+            some.forEach(place -> fail(place, e.getMessage()));
+            return;
+        }
+        response.responses()
+                .forEach(topic -> topic.partitions().forEach(row -> take(places.get(row.partitionIndex()), row)));
+    }
+
+    private void take(Place place, FetchResponseData.PartitionData row) {
+        Errors error = Errors.forCode(row.errorCode());
+        if (error == Errors.OFFSET_OUT_OF_RANGE) {
+            // Retention has overtaken the scan, or the offset lies behind the end.
+            long start = source.starts(List.of(place.partition)).getOrDefault(place.partition, -1L);
+            place.failed = start <= place.next;
+            place.next = Math.max(place.next, start);
+        } else if (error == Errors.MESSAGE_TOO_LARGE) {
+            fail(place, "the batch at offset " + place.next + " is larger than 16 MB; read it with 'tidemark consume'");
+        } else if (error != Errors.NONE) {
+            fail(place, error.message());
+        } else {
+            Outcomes outcomes = new Outcomes(row, place.stable);
+            for (RecordBatch batch : FetchResponse.recordsOrFail(row).batches()) {
+                // The first batch is read even if the fetch has used up the time, so that each request gets on.
+                if (place.open() && !spent && (budget.used() == 0 || budget.hasTime())) {
+                    take(place, (DefaultRecordBatch) batch, outcomes.meet(batch));
+                }
+            }
+            place.stable = place.next < row.lastStableOffset();
+            place.paused |= place.next >= row.highWatermark();
+        }
+    }
+
+    private void take(Place place, DefaultRecordBatch batch, String transaction) {
+        boolean first = budget.used() == 0;
+        String name = "the batch at offset " + batch.baseOffset();
+        try {
+            batch.ensureValid();
+            if (!batch.isControlBatch() && batch.countOrNull() > 0 && !takeRecords(place, batch, transaction)) {
+                return;
+            }
+        } catch (Budget.Spent e) {
+            spent = true;
+            if (!first) {
+                return;
+            }
+            source.problems().accept(place.partition, name + " unpacks to more than 64 MB, so its rest is skipped");
+        } catch (IOException | KafkaException | ArithmeticException e) {
+            source.problems().accept(place.partition, name + " is damaged, and is skipped");
+        }
+        place.next = Math.max(place.next, batch.nextOffset());
+    }
+
+    /** Returns true if the whole batch was read. */
+    private boolean takeRecords(Place place, DefaultRecordBatch batch, String transaction) throws IOException {
+        try (RecordStream records = new RecordStream(batch, buffers, filter, budget, keptOfValue)) {
+            while (place.open()) {
+                RecordStream.Parsed record = records.next(place.next);
+                if (record == null) {
+                    return true;
+                }
+                place.rank = Math.max(place.rank, record.timestampMs());
+                place.next = Math.min(place.end, record.offset() + 1);
+                scanned++;
+                Hits.Hit hit = new Hits.Hit(place.partition, place.rank, transaction, record);
+                if (hits.endsBefore(hit)) {
+                    postpone(hit);
+                } else if (record.matches() && record.offset() < place.end) {
+                    hits.add(hit, this::postpone);
+                }
+            }
+            return false;
+        }
+    }
+
+    private void postpone(Hits.Hit hit) {
+        if (!newest) {
+            Place place = places.get(hit.partition());
+            place.next = Math.min(place.next, hit.record().offset());
+            place.paused = true;
+            scanned--;
+        }
+    }
+
+    private void fail(Place place, String reason) {
+        place.failed = true;
+        source.problems().accept(place.partition, reason);
+    }
+
+    public List<Shown> page() {
+        return hits.page().stream().map(Shown::of).toList();
+    }
+
+    /** The number of records that were tested. */
+    public long scanned() {
+        return scanned;
+    }
+
+    /** The number of offsets that are left in the partitions that can be read. */
+    public long left() {
+        return places.values().stream()
+                .filter(place -> !place.failed)
+                .mapToLong(place -> Math.max(0, place.end - place.next))
+                .sum();
+    }
+}

@@ -1,0 +1,102 @@
+// Calls of /api/v1/. The token lives in sessionStorage and travels in a header, so no other site can use it.
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { address } from "./route.js";
+import { ZONE } from "./words.js";
+
+export const POLL_MS = 2000;
+const PATIENCE_MS = 30000;
+const TOKEN = "tidemark-token";
+
+/** Makes all views load their data now. */
+export const reload = () => dispatchEvent(new Event("reload-data"));
+
+export function setToken(token) {
+  sessionStorage.setItem(TOKEN, token);
+  dispatchEvent(new Event("session-changed"));
+}
+
+/** Throws an Error with the server's sentence and its `status`. */
+export async function send(path, parameters, method = "GET", body = undefined) {
+  const token = sessionStorage.getItem(TOKEN);
+  // A browser would take the groups "." and ".." for folders.
+  const name = path.find((segment) => segment === "." || segment === "..");
+  const target = address(
+    path.map((segment) => (segment === name ? "-" : segment)),
+    { ...parameters, name, zone: ZONE },
+  );
+  const response = await fetch(`api/v1/${target}`, {
+    method,
+    headers: { "X-Tidemark-Console": "1", ...(token && { Authorization: `Bearer ${token}` }) },
+    body: JSON.stringify(body),
+    signal: AbortSignal.timeout(PATIENCE_MS),
+  }).catch(() => {
+    throw new Error("this broker does not answer; every other broker serves the same console");
+  });
+  if (response.ok) {
+    return response;
+  }
+  if (response.status === 401 && path[0] !== "login") {
+    setToken("");
+  }
+  const otherwise =
+    response.status === 413 ? "the console takes 128 KB at most" : `the server answers with ${response.status}`;
+  const { error } = await response.json().catch(() => ({ error: otherwise }));
+  throw Object.assign(new Error(error), { status: response.status });
+}
+
+export const get = async (path, parameters) => (await send(path, parameters)).json();
+
+export async function change(method, path, body) {
+  const answer = await (await send(path, {}, method, body)).json();
+  reload();
+  return answer;
+}
+
+/**
+ * Loads a path, and again while the page is visible. One request is on its way at a time, and the last data stays until
+ * the next arrives. `pause` returns the time to the next request from the data, or null for none.
+ */
+export function useApi(path, parameters = {}, pause = () => POLL_MS) {
+  const wanted = address(path, parameters);
+  const [state, setState] = useState({});
+  const own = useRef({}).current;
+  Object.assign(own, { path, parameters, pause, wanted });
+
+  async function load() {
+    clearTimeout(own.timer);
+    own.again = own.busy;
+    if (own.busy || own.gone) {
+      return;
+    }
+    own.busy = true;
+    const loaded = own.wanted;
+    let wait;
+    try {
+      const data = await get(own.path, own.parameters);
+      setState({ data, loaded });
+      wait = own.pause(data);
+    } catch (error) {
+      // Old data is better than none while a broker is away, but not after a refusal.
+      const refused = error.status < 500 && error.status !== 429;
+      setState((old) => ({ error, loaded, data: refused || old.loaded !== loaded ? undefined : old.data }));
+      // Each missing right is a line in the authorizer's log.
+      wait = error.status === 403 ? null : POLL_MS;
+    }
+    own.busy = false;
+    if (own.again) {
+      load();
+    } else if (wait != null) {
+      own.timer = setTimeout(loadIfVisible, wait);
+    }
+  }
+
+  const loadIfVisible = () => document.hidden || load();
+  useLayoutEffect(() => void load(), [wanted]);
+  useEffect(() => {
+    const events = ["visibilitychange", "reload-data"];
+    events.forEach((name) => addEventListener(name, loadIfVisible));
+    return () => events.forEach((name) => removeEventListener(name, loadIfVisible));
+  }, []);
+  useLayoutEffect(() => () => (own.gone = true), []);
+  return { ...state, busy: state.loaded !== wanted, retry: load };
+}

@@ -1,0 +1,86 @@
+// Dialogs for changes.
+import { createContext } from "preact";
+import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { h, visible } from "./dom.js";
+import { Field, Notice, submits } from "./frame.js";
+
+/** The answer of GET login, and `tell`, which shows a message. */
+export const Session = createContext();
+
+export function Modal({ label, close, children }) {
+  const own = useRef();
+  useLayoutEffect(() => own.current.showModal(), []);
+  return h("dialog", { ref: own, "aria-label": label, onClose: close }, children);
+}
+
+/** A button that opens a dialog. A read-only console has none. The other properties are those of Form. */
+export function Action({ label, kind, ...form }) {
+  const [open, setOpen] = useState(false);
+  return (
+    !useContext(Session).readOnly && [
+      h("button", { class: kind, onClick: () => setOpen(true) }, label),
+      open && h(Modal, { label: form.title, close: () => setOpen(false) }, h(Form, form)),
+    ]
+  );
+}
+
+/** `act` receives the fields and returns a message. With `confirm`, the user must type that name. */
+function Form(given) {
+  // The row behind the dialog may become another one with the next poll.
+  const { title, verb, confirm, act, children } = useRef(given).current;
+  const [state, setState] = useState({});
+  const [typed, setTyped] = useState("");
+  const { tell } = useContext(Session);
+  const own = useRef();
+  const close = () => own.current?.closest("dialog").close();
+  const asks = confirm != null;
+
+  async function submit(fields) {
+    setState({ busy: true });
+    try {
+      tell(await act({ ...fields, ...(asks && { confirm }) }));
+      close();
+    } catch (error) {
+      setState({ error });
+    }
+  }
+
+  return h(
+    "form",
+    { ref: own, onSubmit: submits(submit) },
+    h("h2", null, title),
+    children,
+    asks &&
+      h(Field, {
+        label: ["To confirm, type ", h("code", null, confirm)],
+        name: "confirm",
+        onInput: (event) => setTyped(event.target.value),
+      }),
+    state.error && h(Notice, { tone: "bad" }, state.error.message),
+    h(
+      "footer",
+      null,
+      h("button", { type: "button", onClick: close }, "Cancel"),
+      h(
+        "button.primary",
+        { class: asks && "danger", disabled: state.busy || (asks && typed !== visible(confirm)) },
+        state.busy ? "Working…" : verb,
+      ),
+    ),
+  );
+}
+
+/** Reads lines of NAME=VALUE. */
+export function pairs(text) {
+  const found = new Map();
+  for (const line of text.split(/\r?\n/).filter((one) => one.trim())) {
+    const [, name, value] = /^\s*([^=]+?)\s*=(.*)$/s.exec(line) ?? [];
+    if (!name || found.has(name)) {
+      throw new Error(name ? `“${name}” is given twice` : `“${line}” is not NAME=VALUE`);
+    }
+    found.set(name, value);
+  }
+  return Object.fromEntries(found);
+}
+
+export const optionalNumber = (text) => (text === "" ? null : Number(text));

@@ -1,0 +1,120 @@
+import { useApi } from "../parts/api.js";
+import { TrafficCharts } from "../parts/chart.js";
+import { h } from "../parts/dom.js";
+import { Badge, Card, Command, Empty, Figures, Meter, Notice, Title, loaded } from "../parts/frame.js";
+import { nodeTone } from "../parts/health.js";
+import { link } from "../parts/route.js";
+import { Table } from "../parts/table.js";
+import { UNKNOWN, bytes, count, duration, number, quoted, rate, time } from "../parts/words.js";
+import { Balance } from "./balance.js";
+import { Settings } from "./settings.js";
+
+const state = ({ broker }) =>
+  h(
+    Badge,
+    { tone: nodeTone(broker.state), title: broker.why },
+    broker.state,
+    broker.sinceMs && ` ${time(broker.sinceMs)}`,
+  );
+
+function disk({ load }) {
+  if (!(load?.diskBytes > 0)) {
+    return UNKNOWN;
+  }
+  const share = 1 - load.diskFreeBytes / load.diskBytes;
+  return h(
+    "span.disk",
+    { title: `${bytes(load.diskFreeBytes)} free of ${bytes(load.diskBytes)}` },
+    h(Meter, { share, tone: share > 0.95 ? "bad" : share > 0.85 ? "warn" : undefined }),
+    `${Math.round(100 * share)} %`,
+  );
+}
+
+const moves = ({ broker }) =>
+  [broker.movesIn && `${number(broker.movesIn)} in`, broker.movesOut && `${number(broker.movesOut)} out`]
+    .filter(Boolean)
+    .join(", ");
+
+const brokerTable = ({ brokers }) =>
+  h(Table, {
+    page: brokers,
+    columns: [
+      [
+        "Broker",
+        ({ broker }) => [
+          h("a", { href: link(["brokers", broker.id]) }, `broker ${broker.id}`),
+          h("small", null, broker.address),
+        ],
+        "name",
+      ],
+      ["State", state],
+      brokers.some(({ broker }) => broker.rack) && ["Rack", ({ broker }) => broker.rack],
+      ["Leaders", ({ broker }) => number(broker.leaders), "number"],
+      ["Replicas", ({ broker }) => number(broker.replicas), "number"],
+      ["Written", ({ load }) => rate(load?.traffic.in), "number"],
+      ["Data", ({ load }) => bytes(load?.dataBytes), "number"],
+      ["Disk used", disk, "number"],
+      brokers.some(moves) && ["Moves", moves],
+    ].filter(Boolean),
+  });
+
+export const BrokerCard = () => h(Card, { title: "Brokers" }, loaded(useApi(["brokers"]), brokerTable));
+
+export function Brokers() {
+  const result = useApi(["brokers"]);
+  return [
+    h(Title, { name: "Brokers" }),
+    h(Card, null, loaded(result, brokerTable)),
+    result.data && [
+      h(Balance),
+      h(
+        Card,
+        { title: "Controllers", tools: h("span.muted", null, `metadata level ${result.data.metadataLevel}`) },
+        h(Table, {
+          page: result.data.controllers,
+          columns: [
+            ["Controller", (one) => `controller ${one.id}`, "name"],
+            ["State", (one) => h(Badge, { tone: nodeTone(one.state) }, one.state)],
+            ["Address", (one) => one.address],
+          ],
+        }),
+      ),
+    ],
+    h(Command, { text: "cluster status" }),
+  ];
+}
+
+function details({ broker, load }) {
+  const then = broker.sinceMs && new Date(broker.sinceMs).toISOString();
+  return [
+    broker.why &&
+      h(
+        Notice,
+        { tone: nodeTone(broker.state) },
+        `This broker ${broker.why}. `,
+        h("a", { href: link(["history"], { at: then }) }, "Show the history"),
+      ),
+    h(Figures, {
+      items: [
+        ["Leaders", number(broker.leaders), `of ${count(broker.replicas, "replica")}`],
+        ["Data", bytes(load?.dataBytes), load && `${bytes(load.diskFreeBytes)} free`],
+        ["Up for", duration(load && load.uptimeMs / 1000), load && `version ${load.version}`],
+        ["Rack", broker.rack || "none", broker.address],
+      ],
+    }),
+    load && [
+      h(TrafficCharts, { path: ["charts"], broker: broker.id }),
+      h(Settings, { path: ["brokers", broker.id, "settings"] }),
+    ],
+  ];
+}
+
+export function Broker({ name }) {
+  const result = useApi(["brokers"]);
+  const row = result.data?.brokers.find(({ broker }) => String(broker.id) === name);
+  return [
+    h(Title, { name: `broker ${name}`, parents: [["Brokers", ["brokers"]]], badges: row && state(row) }),
+    loaded(result, () => (row ? details(row) : h(Empty, { title: "No such broker is registered" }))),
+    h(Command, { text: `kafka configs --describe --all --broker ${quoted(name)}` }),
+  ];
+}

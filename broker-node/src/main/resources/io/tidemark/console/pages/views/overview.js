@@ -1,0 +1,46 @@
+import { useApi } from "../parts/api.js";
+import { TrafficCharts } from "../parts/chart.js";
+import { h } from "../parts/dom.js";
+import { Card, Command, Figures, Notice, Title, loaded } from "../parts/frame.js";
+import { Problems } from "../parts/health.js";
+import { link } from "../parts/route.js";
+import { count, duration, number, rate } from "../parts/words.js";
+import { BrokerCard } from "./brokers.js";
+import { GroupTable, groupLink } from "./groups.js";
+
+function oldestUnread(group) {
+  if (!group?.lag || group.lag.records === 0) {
+    return ["none", group ? "no group is behind" : "no groups yet"];
+  }
+  return [group.lag.seconds == null ? "unknown" : duration(group.lag.seconds), groupLink(group)];
+}
+
+export function Overview() {
+  const result = useApi(["cluster"]);
+  return [
+    h(Title, { name: "Overview" }),
+    loaded(result, ({ problems, warnings, partitions, traffic, topics, readyBrokers, furthestBehind, operator }) => [
+      problems.length === 0 &&
+        h(
+          Notice,
+          { tone: "good" },
+          h("strong", null, operator ? "The cluster is healthy. " : "Your topics are healthy. "),
+          `${count(readyBrokers, "broker")} in service, and `,
+          topics ? "all replicas in sync." : ["no topics yet. ", h("a", { href: link(["topics"]) }, "Create one")],
+        ),
+      h(Problems, { lines: [...problems, ...warnings], linked: true }),
+      h(Figures, {
+        items: [
+          ["Partitions", number(partitions.all), h("a", { href: link(["topics"]) }, `in ${count(topics, "topic")}`)],
+          ["Written", rate(traffic.in), "by producers"],
+          ["Read", rate(traffic.out), "by consumers"],
+          ["Oldest unread record", ...oldestUnread(furthestBehind)],
+        ],
+      }),
+      operator
+        ? [h(TrafficCharts, { path: ["charts"] }), h(BrokerCard)]
+        : h(Card, { title: "Your groups" }, h(GroupTable)),
+    ]),
+    h(Command, { text: "cluster health" }),
+  ];
+}

@@ -1,0 +1,181 @@
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { POLL_MS, get } from "../parts/api.js";
+import { h } from "../parts/dom.js";
+import { Card, Command, Empty, Failed, Field, Loading, Notice, submits } from "../parts/frame.js";
+import { adjust, route } from "../parts/route.js";
+import { count, number, quoted } from "../parts/words.js";
+import { Record } from "./record.js";
+
+const PAGE = 50;
+const MOST_KEPT = 500;
+
+/** Searches until a page is full or the topic ends. With `follow` it goes on after each pause. */
+function useSearch(topic, search, follow) {
+  const [state, setState] = useState({ records: [], scanned: 0, problems: [], busy: true });
+  const own = useRef({ state }).current;
+  const publish = (changes) => setState((own.state = { ...own.state, ...changes }));
+  const newest = search.from === "newest";
+  own.follow = follow;
+
+  async function run() {
+    const turn = (own.turn = {});
+    clearTimeout(own.timer);
+    try {
+      for (let found = 0, goesOn = true; goesOn;) {
+        const page = await get(["topics", topic, "records"], { ...search, cursor: own.state.cursor });
+        if (own.turn !== turn) {
+          return;
+        }
+        const { records, scanned } = own.state;
+        found += page.records.length;
+        goesOn = page.left > 0 && (newest || found < PAGE);
+        publish({
+          ...page,
+          records: newest
+            ? [...page.records, ...records].sort((a, b) => b.timestampMs - a.timestampMs).slice(0, PAGE)
+            : [...records, ...page.records].slice(-MOST_KEPT),
+          problems: [...new Set([...own.state.problems, ...page.problems])].slice(-5),
+          scanned: scanned + page.scanned,
+          error: null,
+          busy: goesOn,
+        });
+      }
+    } catch (error) {
+      publish({ error, busy: false });
+    }
+    if (own.turn === turn) {
+      later();
+    }
+  }
+
+  function later() {
+    own.timer = setTimeout(() => (own.follow && !document.hidden ? run() : later()), POLL_MS);
+  }
+
+  function stop() {
+    own.turn = null;
+    clearTimeout(own.timer);
+    publish({ busy: false });
+  }
+
+  function more() {
+    publish({ busy: true, error: null });
+    run();
+  }
+
+  useLayoutEffect(() => {
+    run();
+    addEventListener("reload-data", run);
+    return () => {
+      removeEventListener("reload-data", run);
+      stop();
+    };
+  }, []);
+  return { ...state, stop, more };
+}
+
+function Results({ topic, search, follow, filtered }) {
+  const { records, scanned, left, problems, cursor, busy, error, stop, more } = useSearch(topic, search, follow);
+  if (!cursor) {
+    return error ? h(Failed, { error, retry: more }) : h(Loading);
+  }
+  const progress =
+    search.from === "newest" && !filtered
+      ? `The newest ${count(records.length, "record")}`
+      : `${count(scanned, "record")} read, ${left > 0 ? `up to ${number(left)} left` : "up to the end"}`;
+  return [
+    [...problems, error?.message].filter(Boolean).map((text) => h(Notice, null, text)),
+    records.length > 0 &&
+      h(
+        "div.record.head",
+        null,
+        ["Time", "Partition", "Offset", "Key", "Value"].map((label, i) =>
+          h("span", { class: (i === 1 || i === 2) && "number" }, label),
+        ),
+      ),
+    records.map((record) => h(Record, { key: `${record.partition}-${record.offset}`, topic, record })),
+    records.length === 0 &&
+      (busy
+        ? h(Loading)
+        : h(
+            Empty,
+            { title: filtered ? "No record matches" : "No records here" },
+            search.key
+              ? "“Key” must equal the whole key; “Contains” finds a part of it."
+              : "“Follow” shows new records as they arrive.",
+          )),
+    (scanned > 0 || left > 0) &&
+      h(
+        "div.pager",
+        null,
+        h("span", { role: "status" }, progress),
+        busy ? h("button", { onClick: stop }, "Stop") : left > 0 && h("button", { onClick: more }, "More"),
+      ),
+  ];
+}
+
+function command(topic, { from, partition, key, contains, header }, follow) {
+  const start = from === "newest" ? `-${PAGE}` : from;
+  return [
+    `consume ${quoted(topic)} --from ${quoted(start)}`,
+    partition && `-p ${quoted(partition)}`,
+    !follow && "--until end",
+    "--json",
+    ...[key, contains, header?.split("=").at(-1)].map((text) => text && `| grep -F -- ${quoted(text)}`),
+  ]
+    .filter(Boolean)
+    .join(" ");
+}
+
+export function Records({ topic }) {
+  const { from, partition, key, header, contains, follow } = route().query;
+  const [attempt, setAttempt] = useState(0);
+  const filtered = Boolean(key || header || contains);
+  const search = { from: from ?? (filtered && !follow ? "start" : "newest"), partition, key, header, contains };
+  const field = (label, name, placeholder) =>
+    h(Field, { label, name, placeholder, list: name === "from" ? "starts" : undefined });
+  const form = useRef();
+  const given = JSON.stringify([from, search]);
+  useLayoutEffect(
+    () => Object.entries({ ...search, from }).forEach(([name, value]) => (form.current[name].value = value ?? "")),
+    [given],
+  );
+
+  function submit(fields) {
+    adjust(fields);
+    setAttempt(attempt + 1);
+  }
+
+  return [
+    h(
+      Card,
+      null,
+      h(
+        "form.search",
+        { ref: form, onSubmit: submits(submit) },
+        field("From", "from", "time or offset"),
+        h(
+          "datalist",
+          { id: "starts" },
+          ["newest", "start", "end", "-10m", "-1h"].map((value) => h("option", { value })),
+        ),
+        field("Partition", "partition", "all"),
+        field("Key", "key", "the whole key"),
+        field("Header", "header", "name=value"),
+        field("Contains", "contains", "any text"),
+        h(
+          "div.tools",
+          null,
+          h("button.primary", null, "Search"),
+          h(
+            "button",
+            { type: "button", "aria-pressed": Boolean(follow), onClick: () => adjust({ follow: follow ? null : 1 }) },
+            "Follow",
+          ),
+        ),
+      ),
+      h(Results, { key: given + attempt, topic, search, follow, filtered }),
+    ),
+    h(Command, { text: command(topic, search, follow) }),
+  ];
+}

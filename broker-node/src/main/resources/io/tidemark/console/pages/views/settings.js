@@ -1,0 +1,49 @@
+import { change, useApi } from "../parts/api.js";
+import { Action } from "../parts/dialog.js";
+import { h } from "../parts/dom.js";
+import { Badge, Card, Field, Filter, Notice, loaded } from "../parts/frame.js";
+import { Table, paging } from "../parts/table.js";
+import { UNKNOWN, bytes, duration } from "../parts/words.js";
+
+const DESTRUCTIVE = ["retention.ms", "retention.bytes", "cleanup.policy"];
+
+function shownValue({ name, value, secret }) {
+  const amount = Number(value);
+  const readable =
+    amount >= 1000 &&
+    amount < 1e15 &&
+    (name.endsWith(".ms") ? duration(amount / 1000) : name.endsWith(".bytes") && bytes(amount));
+  return [h("code", null, secret ? "(hidden)" : value || UNKNOWN), readable && h("small", null, readable)];
+}
+
+function Edit({ path, topic, setting }) {
+  const destructive = DESTRUCTIVE.includes(setting.name);
+  const act = async ({ value, reset, confirm }) =>
+    (await change("POST", path, { name: setting.name, value: reset ? null : value.trim(), confirm })).message;
+  return h(
+    Action,
+    { label: "Edit", kind: "quiet", title: setting.name, verb: "Save", confirm: destructive ? topic : null, act },
+    h(Field, { label: "Value", name: "value", defaultValue: setting.value, hint: setting.about }),
+    setting.source === "topic" &&
+      h("label.check", null, h("input", { type: "checkbox", name: "reset" }), "Use the cluster's default instead"),
+    destructive && h(Notice, null, "A change of this setting can delete records at once."),
+  );
+}
+
+/** The settings of a broker, or with `topic` those of a topic, which can be changed. */
+export function Settings({ path, topic }) {
+  const columns = [
+    ["Setting", (one) => h("span", { title: one.about }, one.name), "name"],
+    ["Value", shownValue, "long"],
+    [
+      "Set by",
+      ({ source }) => (source === "default" ? h("span.muted", null, source) : h(Badge, { tone: "plain" }, source)),
+    ],
+    ...(topic ? [["", (setting) => h(Edit, { path, topic, setting }), "number"]] : []),
+  ];
+  return h(
+    Card,
+    { title: "Settings", tools: h(Filter, { label: "Filter settings" }) },
+    loaded(useApi(path, paging()), (page) => h(Table, { page, columns })),
+  );
+}

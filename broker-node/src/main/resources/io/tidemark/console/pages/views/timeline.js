@@ -1,0 +1,103 @@
+import { h } from "../parts/dom.js";
+import { nodeTone } from "../parts/health.js";
+import { adjust } from "../parts/route.js";
+import { exactTime, time } from "../parts/words.js";
+
+const STEPS = 2000;
+const MOST_LANES = 12;
+
+/** A drag ends on an event that is this share of the width away. */
+const SNAP = 0.006;
+
+/** In a large cluster, the brokers with the most changes get the lanes. */
+const lanesOf = (turns) =>
+  [...Map.groupBy(turns, (turn) => turn.broker)]
+    .filter(([, own]) => own.some((turn) => turn.state !== "removed"))
+    .sort(([, a], [, b]) => b.length - a.length)
+    .slice(0, MOST_LANES)
+    .sort(([a], [b]) => a - b);
+
+/** The slider, over the changes of partitions and a lane for each broker. `timeMs` is null for the present. */
+export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read }, events, timeMs, step, whole }) {
+  const shareOf = (ms) => Math.max(0, Math.min(1, (ms - fromMs) / (toMs - fromMs)));
+  const percent = (share) => `${100 * share}%`;
+  const lanes = lanesOf(turns);
+  const within = (one) => one.timeMs >= fromMs && one.timeMs <= toMs;
+  const bars = whole ? changes : [];
+  const most = Math.max(1, ...bars);
+  const share = shareOf(timeMs ?? nowMs);
+
+  function onInput({ target }) {
+    const wanted = target.value / STEPS;
+    const distance = (one) => Math.abs(shareOf(one.timeMs) - wanted);
+    const [near] = [...events, ...turns]
+      .filter((one) => within(one) && distance(one) < SNAP)
+      .sort((a, b) => distance(a) - distance(b));
+    adjust({
+      at:
+        wanted === 1 && toMs === nowMs
+          ? null
+          : new Date(near?.timeMs ?? fromMs + wanted * (toMs - fromMs)).toISOString(),
+    });
+  }
+
+  function onKeyDown(event) {
+    const direction = { ArrowLeft: "back", ArrowRight: "forward" }[event.key];
+    if (direction) {
+      event.preventDefault();
+      step(direction);
+    }
+  }
+
+  const stretch = (turn, i, own) =>
+    h(
+      "i",
+      {
+        class: nodeTone(turn.state),
+        style: { left: percent(shareOf(turn.timeMs)), right: percent(1 - shareOf(own[i + 1]?.timeMs ?? toMs)) },
+      },
+      turn.state !== "ready" && h("span", null, turn.state),
+    );
+  return h(
+    "div.timeline",
+    null,
+    h(
+      "div.labels",
+      null,
+      h("span.activity", null, "changes"),
+      lanes.map(([broker]) => h("span", null, `broker ${broker}`)),
+    ),
+    h(
+      "div.track",
+      null,
+      h(
+        "div.activity",
+        null,
+        bars.map((many) => h("i", { style: { height: many ? percent(0.1 + 0.75 * Math.sqrt(many / most)) : 0 } })),
+        events
+          .filter(within)
+          .map((event) => h("b", { class: event.tone, style: { left: percent(shareOf(event.timeMs)) } })),
+        read < 1 && h("small", null, `Reading the history: ${Math.floor(100 * read)} %`),
+      ),
+      lanes.map(([, own]) => h("div.lane", { class: read < 1 && "unread" }, own.map(stretch))),
+      h("div.future", { style: { left: percent(share) } }),
+      h("input", {
+        type: "range",
+        min: 0,
+        max: STEPS,
+        value: Math.round(share * STEPS),
+        onInput,
+        onKeyDown,
+        "aria-label": "Moment; the arrow keys step from event to event",
+        "aria-valuetext": exactTime(timeMs ?? nowMs),
+      }),
+    ),
+    h(
+      "div.axis",
+      null,
+      [0, 1, 2, 3, 4].map((i) =>
+        h("span", null, i === 4 && toMs === nowMs ? "now" : time(fromMs + (i * (toMs - fromMs)) / 4)),
+      ),
+    ),
+  );
+}

@@ -1,0 +1,78 @@
+import { change, useApi } from "../parts/api.js";
+import { Action, optionalNumber, pairs } from "../parts/dialog.js";
+import { h } from "../parts/dom.js";
+import { Card, Command, Empty, Field, Filter, Title, loaded } from "../parts/frame.js";
+import { healthOfMany } from "../parts/health.js";
+import { go, link } from "../parts/route.js";
+import { Table, paging } from "../parts/table.js";
+import { bytes, number, rate } from "../parts/words.js";
+
+async function create({ name, partitions, replicas: copies, settings }) {
+  const topic = {
+    name: name.trim(),
+    partitions: optionalNumber(partitions),
+    replicas: optionalNumber(copies),
+    settings: pairs(settings),
+  };
+  const { message } = await change("POST", ["topics"], topic);
+  go(["topics", topic.name]);
+  return message;
+}
+
+const CreateTopic = () =>
+  h(
+    Action,
+    { label: "Create topic", kind: "primary", title: "Create a topic", verb: "Create", act: create },
+    h(Field, { label: "Name", name: "name", required: true }),
+    h(
+      "div.fields",
+      null,
+      h(Field, {
+        label: "Partitions",
+        name: "partitions",
+        type: "number",
+        min: 1,
+        max: 1000000,
+        placeholder: "default",
+      }),
+      h(Field, { label: "Replicas", name: "replicas", type: "number", min: 1, max: 32767, placeholder: "default" }),
+    ),
+    h(Field, {
+      label: "Settings",
+      name: "settings",
+      tag: "textarea",
+      rows: 3,
+      hint: "One on each line, such as cleanup.policy=compact",
+    }),
+  );
+
+const COLUMNS = [
+  [
+    "Topic",
+    (topic) => [
+      h("a", { href: link(["topics", topic.name]) }, topic.name),
+      topic.internal && h("small", null, "internal"),
+    ],
+    "name",
+    "name",
+  ],
+  ["Health", (topic) => healthOfMany(topic.partitions)],
+  ["Partitions", (topic) => number(topic.partitions.all), "number", "partitions"],
+  ["Replicas", (topic) => topic.replicas, "number"],
+  ["Size", (topic) => bytes(topic.bytes), "number", "bytes"],
+  ["Written", (topic) => rate(topic.traffic.in), "number", "in"],
+  ["Read", (topic) => rate(topic.traffic.out), "number", "out"],
+];
+
+export function Topics() {
+  const empty = h(Empty, { title: "No topics yet" }, "The topics that you may describe appear here.");
+  return [
+    h(Title, { name: "Topics" }, h(Filter, { label: "Filter topics" }), h(CreateTopic)),
+    h(
+      Card,
+      null,
+      loaded(useApi(["topics"], paging()), (page) => h(Table, { page, columns: COLUMNS, sorted: "name", empty })),
+    ),
+    h(Command, { text: "topic list" }),
+  ];
+}

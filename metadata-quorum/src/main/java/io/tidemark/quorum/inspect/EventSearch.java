@@ -1,0 +1,116 @@
+package io.tidemark.quorum.inspect;
+
+import com.google.common.collect.Lists;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataRecord;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the events that a reader may see and has asked for.
+ *
+ * @param topic null for the whole cluster
+ * @param partition -1 for all of the topic
+ */
+public record EventSearch(Sight sight, String topic, int partition) {
+    /** A partition in the reason of an entry, under its topic's name. */
+    private static final Pattern PARTITION = Pattern.compile("(?<![\\w.-])([\\w.-]{1,249})-\\d+(?![\\w-])");
+
+    /** @param next the index at which the search would go on; null at the end of the history */
+    public record Found(List<HistoryEvent> events, Long next) {}
+
+    /** Searches from that index on, up to {@code most} events. {@code goOn} is asked between two stretches. */
+    public Found from(HistoryWindow window, long index, boolean forward, int most, BooleanSupplier goOn)
+            throws IOException {
+        List<HistoryEvent> events = new ArrayList<>();
+        long next = forward ? Math.max(index, window.begins() + 1) : Math.min(index, window.ends());
+        for (boolean first = true; next > window.begins() && next <= window.ends(); first = false) {
+            if (events.size() == most || !first && !goOn.getAsBoolean()) {
+                return new Found(events, next);
+            }
+            HistoryWindow.Stretch stretch = window.holding(next);
+            if (stretch == null) {
+                next = window.across(next, forward);
+                continue;
+            }
+            List<Timeline.Step> steps = window.steps(stretch);
+            TopicNames names = new TopicNames();
+            names.learn(stretch.before);
+            steps.forEach(step -> names.learn(step.entry()));
+            for (Timeline.Step step : forward ? steps : Lists.reverse(steps)) {
+                long at = step.raw().index();
+                if (events.size() == most) {
+                    return new Found(events, at);
+                }
+                if (step.effective() && (forward ? at >= next : at <= next)) {
+                    event(step, names).ifPresent(events::add);
+                }
+            }
+            next = forward ? stretch.last + 1 : stretch.first - 1;
+        }
+        return new Found(events, null);
+    }
+
+    private Optional<HistoryEvent> event(Timeline.Step step, TopicNames names) {
+        MetadataEntry entry = step.entry();
+        List<MetadataRecord> kept =
+                entry.records().stream().filter(record -> keeps(record, names)).toList();
+        if (kept.stream().noneMatch(record -> topic == null || EntryFilter.brokerOf(record) < 0)) {
+            return Optional.empty();
+        }
+        MetadataEntry seen =
+                new MetadataEntry(entry.basedOn(), entry.timestampMs(), entry.cause(), kept, entry.reply());
+        return Optional.ofNullable(
+                        HistoryEvent.of(new Timeline.Step(step.raw(), seen, step.before(), step.after()), names))
+                .map(event -> new HistoryEvent(
+                        event.index(),
+                        event.timeMs(),
+                        event.kind(),
+                        event.tone(),
+                        withoutHidden(event.cause(), step.before()),
+                        event.partitions(),
+                        event.changes()));
+    }
+
+    private String withoutHidden(String cause, ClusterImage image) {
+        return PARTITION
+                .matcher(cause)
+                .replaceAll(found -> image.topic(found.group(1)) == null || sight.topic(found.group(1))
+                        ? found.group()
+                        : "another partition");
+    }
+
+    private boolean keeps(MetadataRecord record, TopicNames names) {
+        if (record instanceof MetadataRecord.PartitionChanged changed) {
+            return keeps(changed.id(), names);
+        } else if (record instanceof MetadataRecord.PartitionCreated created) {
+            return keeps(created.state().id(), names);
+        } else if (record instanceof MetadataRecord.TopicCreated created) {
+            return keeps(created.name());
+        } else if (record instanceof MetadataRecord.TopicDeleted deleted) {
+            return keeps(names.of(deleted.topicId()));
+        } else if (record instanceof MetadataRecord.ConfigSet set) {
+            return (topic == null || set.resource().equals(ConfigResource.topic(topic)))
+                    && sight.settings(set.resource());
+        } else if (record instanceof MetadataRecord.ClientQuotaSet) {
+            return topic == null && sight.settings(ConfigResource.CLUSTER_DEFAULT);
+        }
+        // The words of a cause need the records of its brokers.
+        return topic == null || EntryFilter.brokerOf(record) >= 0;
+    }
+
+    private boolean keeps(PartitionId id, TopicNames names) {
+        return (partition < 0 || id.partition() == partition) && keeps(names.of(id.topicId()));
+    }
+
+    private boolean keeps(String name) {
+        return (topic == null || topic.equals(name)) && sight.topic(name);
+    }
+}
