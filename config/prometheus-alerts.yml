@@ -139,14 +139,6 @@ groups:
             {{ $labels.consumergroup }} has not read.
           description: "Raise the topic's retention.ms until the group has caught up."
 
-      - alert: TidemarkGroupLostRecords
-        expr: max by (job, consumergroup, topic) (tidemark_consumergroup_lost_records) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "Up to {{ $value }} records of {{ $labels.topic }} were deleted before {{ $labels.consumergroup }} read them."
-          description: "auto.offset.reset decides where the group goes on; tidemark group seek lets you choose."
-
       - alert: TidemarkMetadataError
         expr: max by (job) (kafka_controller_kafkacontroller_metadataerrorcount) > 0
         labels: {severity: warning}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -76,5 +77,19 @@ public enum TestSoftware {
         Files.createDirectories(LEFT_OUT);
         Files.write(LEFT_OUT.resolve(missing), new byte[0]);
         Assumptions.abort(missing + " is missing");
+    }
+
+    public static String browser() {
+        return onPath("chromium", "chromium-browser", "google-chrome");
+    }
+
+    /** Finds a program that the test has required, under any of these names. */
+    public static String onPath(String... names) {
+        return Stream.of(System.getenv("PATH").split(":"))
+                .flatMap(folder -> Stream.of(names).map(name -> Path.of(folder, name)))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .map(Path::toString)
+                .orElseThrow(() -> new AssertionError(names[0] + " is gone"));
     }
 }

@@ -184,6 +184,28 @@ class CommandsTest {
     }
 
     @Test
+    void lagSkipsMarkersAndAbortedRecordsButNotOpenOnes() throws Exception {
+        cluster.createTopic("ledger");
+        run(0, "group seek auditors --to start -t ledger --yes");
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "ledger"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("ledger", 0, System.currentTimeMillis() - 600_000, "k", "v"))
+                    .get();
+            assertThat(run(0, "group lag auditors").out)
+                    .containsPattern("ledger +0 +0 +1 +1 +6\\d\\d .*open transaction");
+            producer.abortTransaction();
+        }
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(run(0, "group lag auditors").out)
+                        .containsPattern("ledger +0 +0 +2 +0 +0")
+                        .doesNotContain("no members"));
+    }
+
+    @Test
     void seekAndDeleteChangeMoreOffsetsThanFitIntoOneBatch() throws IOException {
         cluster.createTopic("wide:60");
         String group = "g".repeat(20_000);

@@ -158,7 +158,7 @@ abstract class ClusterScriptCases {
             + "|start 1 --new|start 105 --new|stop 1|stop 105 --force|restart 1|restart 1 --force|safe-to-stop 1|roll|roll --only brokers|kill 1|pause 1|resume 105|quorum members|quorum add 104"
             + "|quorum add 105|quorum remove 103|quorum replace 103 104|quorum replace 103|quorum transfer 102|logs 1"
             + "|logs 1 -f|logs 105|run 1|run 101|unit 1|bootstrap|controllers|rpc|cluster-id|directory"
-            + " 1|health-address 1|secure|secure rotate|secure rotate 2 --valid 1d|secure rotate --issuers finish"
+            + " 1|health-address 1|console|secure|secure rotate|secure rotate 2 --valid 1d|secure rotate --issuers finish"
             + "|secure status --json|secure check h:1|user add shop --produce t|user remove shop|user list";
 
     static Stream<String> dryCommands() {

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  */
 public record Moment(long timeMs, long endMs) {
     /** {@code -5m} or {@code -1h30m}. A command line can turn it into {@code now-5m}, which no option resembles. */
-    private static final Pattern AGO = Pattern.compile("(?:now)?-((?:\\d{1,9}[smhd])+)");
+    private static final Pattern AGO = Pattern.compile("(?:now)?-((?:\\d{1,9}[smhd]){1,32})");
 
     private static final Pattern AMOUNT = Pattern.compile("(\\d+)([smhd])");
 

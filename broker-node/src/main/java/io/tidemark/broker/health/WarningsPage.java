@@ -109,8 +109,10 @@ public final class WarningsPage implements Page {
         long longest = session.longestGapMs(now);
         if (longest > session.sessionMs() / 2) {
             lines.add("the controllers answered no heartbeat for " + longest + " ms recently; the session of "
-                    + session.sessionMs() + " ms would have expired " + Math.max(0, session.marginMs(now))
-                    + " ms later");
+                    + session.sessionMs()
+                    + (session.marginMs(now) > 0
+                            ? " ms would have expired " + session.marginMs(now) + " ms later"
+                            : " ms is shorter than that"));
         }
     }
 }

@@ -17,6 +17,7 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.Page;
+import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,8 @@ public final class WhyPage implements Page {
 
     public static final Question<Wanted, Told> QUESTION = new Question<>(-5, Wanted.class, Told.class);
 
-    /** A console's question about a partition. */
-    public record Wanted(String topic, int partition) {}
+    /** @param ofBrokers false to omit how brokers have left, and the state of this one's machine and files */
+    public record Wanted(String topic, int partition, boolean ofBrokers) {}
 
     /** The text of the page, in the parts that need different rights: by transactional id, and by share group. */
     public record Told(String role, String text, Map<String, String> transactions, Map<String, String> shareGroups) {
@@ -91,7 +92,7 @@ public final class WhyPage implements Page {
         if ("json".equals(query.get("format"))) {
             return json(topic, partition);
         }
-        Told told = tell(new Wanted(topic, partition));
+        Told told = tell(new Wanted(topic, partition, true));
         return Answer.text(told.role().equals("unknown") ? 404 : 200, told.words(any -> true, any -> true))
                 .with(ROLE, told.role());
     }
@@ -137,8 +138,15 @@ public final class WhyPage implements Page {
         Map<String, String> groups = new LinkedHashMap<>();
         queues.of(state.id(), PATIENCE_MS)
                 .forEach(queue -> groups.put(queue.view().group(), indented(queue.words())));
-        String text = words(name, state, standing, departures.in(cluster))
-                + indented(setAside.words(new LogName(wanted.topic(), wanted.partition())));
+        String text = words(
+                name,
+                state,
+                standing,
+                wanted.ofBrokers() ? departures.in(cluster) : new Absences(cluster, Map.of(), ZoneOffset.UTC));
+        if (wanted.ofBrokers()) {
+            text += indented(standing == null ? List.of() : machine.warnings())
+                    + indented(setAside.words(new LogName(wanted.topic(), wanted.partition())));
+        }
         return new Told(role(standing), text, transactions, groups);
     }
 
@@ -177,7 +185,6 @@ public final class WhyPage implements Page {
         if (standing.unstable() != null) {
             text.append("  ").append(coordinators.words(standing.unstable())).append('\n');
         }
-        machine.warnings().forEach(line -> text.append("  ").append(line).append('\n'));
         return text.toString();
     }
 

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
@@ -40,6 +41,7 @@ record AccessApi(KafkaCalls kafka) {
     record Quota(String entity, String name, double value) {}
 
     Rules acls(User user, Request request) {
+        user.needOnCluster(AclOperation.DESCRIBE);
         DescribeAclsResponseData response = kafka.read(
                 user,
                 kafka.here(),

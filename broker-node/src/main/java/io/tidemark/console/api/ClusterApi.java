@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import io.tidemark.broker.health.BrokerReport;
 import io.tidemark.broker.health.charts.TrafficMeter;
+import io.tidemark.broker.health.lag.LagSampler;
 import io.tidemark.console.cluster.ControllerWatch;
 import io.tidemark.console.cluster.Survey;
 import io.tidemark.console.cluster.User;
@@ -34,7 +35,11 @@ record ClusterApi(Sources sources) {
             Placement.Counts partitions,
             TrafficMeter.Traffic traffic,
             int groups,
+            boolean allGroupsKnown,
             GroupApi.Row furthestBehind) {}
+
+    /** @param doubt why all pages may be out of date; null while a controller is active */
+    record Status(String doubt) {}
 
     record Found(List<String> topics, List<String> groups) {}
 
@@ -50,14 +55,15 @@ record ClusterApi(Sources sources) {
         problems.addAll(diagnosis.ofPartitions());
         if (user.seesCluster()) {
             problems.addAll(diagnosis.ofBrokers());
-            reports.silent().forEach((broker, why) -> warnings.add(Line.of(why, false, broker)));
+            reports.silent().forEach((broker, why) -> problems.add(Line.of(why, false, broker)));
             Supplier<Boolean> mayRead = Suppliers.memoize(user::seesEverything);
             reports.answers().forEach((broker, report) -> {
                 problems.addAll(ofBroker(broker, report.problems(), mayRead));
                 warnings.addAll(ofBroker(broker, report.warnings(), mayRead));
             });
         }
-        List<GroupApi.Row> groups = GroupApi.rows(user, sources.lag().take(), null);
+        Survey.Result<LagSampler.Sample> lag = sources.lag().take();
+        List<GroupApi.Row> groups = GroupApi.rows(user, lag, null);
         return new Overview(
                 user.seesCluster(),
                 worst(problems),
@@ -69,7 +75,16 @@ record ClusterApi(Sources sources) {
                 Placement.Counts.of(topics),
                 Sources.traffic(reports.answers().values(), user::topic),
                 groups.size(),
+                GroupApi.whyMissing(user, lag).isEmpty(),
                 Iterables.getFirst(groups, null));
+    }
+
+    Status status(User user, Request request) {
+        return new Status(ofControllers(user).stream()
+                .filter(Line::severe)
+                .map(Line::text)
+                .findFirst()
+                .orElse(null));
     }
 
     private List<Line> ofControllers(User user) {

@@ -60,7 +60,7 @@ record GroupApi(Sources sources) {
         }
     }
 
-    /** @param lag null if the user may list the group, but not describe it */
+    /** @param lag null if the group has no offsets that the user may see */
     record Row(String name, String type, String state, List<String> topics, int moreTopics, Behind lag) {}
 
     /** @param problems reasons why groups may be missing */
@@ -90,6 +90,12 @@ record GroupApi(Sources sources) {
             user.needTopic(AclOperation.DESCRIBE, topic);
         }
         Survey.Result<LagSampler.Sample> samples = sources.lag().take();
+        return new Listing(
+                Rows.matching(request, rows(user, samples, topic).stream(), Row::name), whyMissing(user, samples));
+    }
+
+    /** Returns the reasons why the samples may lack groups. */
+    static List<String> whyMissing(User user, Survey.Result<LagSampler.Sample> samples) {
         List<String> problems = new ArrayList<>(samples.silent().values());
         TopicState offsets = user.image().topic(Topic.GROUP_METADATA_TOPIC_NAME);
         if (offsets != null) {
@@ -99,7 +105,7 @@ record GroupApi(Sources sources) {
                 problems.add("partitions of " + offsets.name() + " have no leader");
             }
         }
-        return new Listing(Rows.matching(request, rows(user, samples, topic).stream(), Row::name), problems);
+        return problems;
     }
 
     /**
@@ -137,7 +143,7 @@ record GroupApi(Sources sources) {
                 group.state(),
                 topics.subList(0, named),
                 topics.size() - named,
-                Behind.of(group.sum(shown)));
+                topics.isEmpty() && group.known() ? null : Behind.of(group.sum(shown)));
     }
 
     /** Returns a sample with the one group that the request names, or throws a Refusal. */

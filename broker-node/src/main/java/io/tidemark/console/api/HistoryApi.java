@@ -11,7 +11,7 @@ import io.tidemark.node.MonoClock;
 import io.tidemark.quorum.inspect.EventSearch;
 import io.tidemark.quorum.inspect.HistoryOutline;
 import java.io.IOException;
-import java.time.Instant;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +25,7 @@ record HistoryApi(Past past) {
     private static final long SEARCH_MS = 60;
 
     private static final long OUTLINE_MS = 150;
+    private static final long CLOCKS_APART_MS = 60_000;
     private static final int PARTS = 120;
     private static final long LATEST_MS = Long.MAX_VALUE / 2;
 
@@ -86,10 +87,19 @@ record HistoryApi(Past past) {
         if (at.equals("now") || at.matches("\\d+")) {
             return Optional.empty();
         }
-        return Optional.of(Moment.parse(at, request.zone(), Instant.now())
+        ZonedDateTime now = ZonedDateTime.now(request.zone());
+        long timeMs = Moment.parse(at, now.getZone(), now.toInstant())
                 .orElseThrow(() -> Refusal.badInput(
                         "'" + at + "' is neither an index nor a time such as -10m, 10:42 or 2026-11-30T12:03:04Z"))
-                .timeMs());
+                .timeMs();
+        // A time of day that is still to come means yesterday's.
+        if (timeMs > now.toInstant().toEpochMilli() + CLOCKS_APART_MS) {
+            return Optional.of(Moment.parse(at, now.getZone(), now.minusDays(1).toInstant())
+                    .map(Moment::timeMs)
+                    .filter(earlier -> earlier < timeMs)
+                    .orElseThrow(() -> Refusal.badInput(at + " lies in the future")));
+        }
+        return Optional.of(timeMs);
     }
 
     /** Returns the entry that the parameter {@code at} names. It may lie ahead. */

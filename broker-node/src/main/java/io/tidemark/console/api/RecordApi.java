@@ -41,10 +41,11 @@ final class RecordApi {
 
     /**
      * @param cursor continues behind this page, also with records that arrive later
-     * @param left the number of offsets up to the present end
+     * @param left the number of offsets up to the present end, in the partitions that could be read
+     * @param pauseMs above 0 if a quota has interrupted the search, which can go on after this time
      * @param problems of the partitions that could not be read in full
      */
-    record Page(List<Shown> records, String cursor, long scanned, long left, List<String> problems) {}
+    record Page(List<Shown> records, String cursor, long scanned, long left, long pauseMs, List<String> problems) {}
 
     /** The offsets of thousands of partitions would not fit into an address, so the broker keeps them. */
     private record Cursor(TopicId topic, long[] offsets) {}
@@ -66,7 +67,10 @@ final class RecordApi {
         List<Integer> partitions = only < 0
                 ? Placement.numbers(topic)
                 : List.of(Placement.find(topic, only).id().partition());
-        String from = request.text("from", "newest").strip();
+        Filter filter =
+                Filter.of(request.text("key", null), request.text("header", null), request.text("contains", null));
+        String from = request.text("from", filter.equals(Filter.NONE) ? "newest" : "start")
+                .strip();
         boolean newest = from.equals("newest");
         Position start = newest
                 ? new Position(-Math.max(2, Math.min(100, NEWEST_READ / partitions.size())), null)
@@ -79,8 +83,7 @@ final class RecordApi {
         Map<Integer, Long> positions = resume(request.text("cursor", null), topic);
         Map<Integer, Long> ends = lookup.ends(partitions, IsolationLevel.READ_UNCOMMITTED);
         positions.putAll(lookup.at(start, Maps.filterKeys(ends, partition -> !positions.containsKey(partition))));
-        Filter filter =
-                Filter.of(request.text("key", null), request.text("header", null), request.text("contains", null));
+
         if (newest && filter.equals(Filter.NONE)) {
             // A follower of a busy topic skips what would leave its page at once.
             positions.replaceAll(
@@ -88,7 +91,13 @@ final class RecordApi {
         }
         Scan scan = new Scan(lookup, filter, newest);
         scan.read(positions, ends);
-        return new Page(scan.page(), keep(topic, positions), scan.scanned(), scan.left(), sentences(topic, problems));
+        return new Page(
+                scan.page(),
+                keep(topic, positions),
+                scan.scanned(),
+                scan.left(),
+                user.pauseMs(),
+                sentences(topic, problems));
     }
 
     private Map<Integer, Long> resume(String id, TopicState topic) {

@@ -40,6 +40,7 @@ public final class Routes {
         ChartApi charts = new ChartApi(sources);
         SettingsApi settings = new SettingsApi(sources.kafka());
         get("cluster", Kind.PAGE, cluster::overview);
+        get("cluster/status", Kind.PAGE, cluster::status);
         get("find", Kind.PAGE, cluster::find);
         get("charts", Kind.PAGE, charts::ofBrokers);
         get("brokers", Kind.PAGE, new BrokerApi(sources)::nodes);
@@ -67,7 +68,7 @@ public final class Routes {
         get("groups", Kind.PAGE, groups::list);
         get("groups/*", Kind.PAGE, groups::one);
         get("groups/*/charts", Kind.PAGE, charts::ofGroup);
-        get("groups/*/seek", Kind.CHANGE, seeks::preview);
+        get("groups/*/seek", Kind.SCAN, seeks::preview);
         change("POST", "groups/*/seek", seeks::seek);
 
         HistoryApi history = new HistoryApi(past);

@@ -30,10 +30,11 @@ record SettingsApi(KafkaCalls kafka) {
     /** A value of null returns the setting to its default. */
     record Change(String name, String value, String confirm) {}
 
-    /** A change of these can delete records at once. */
+    /** A change of these can delete records at once. They are also the ones that users look for most. */
     private static final Set<String> DESTRUCTIVE = Set.of("retention.ms", "retention.bytes", "cleanup.policy");
 
     Rows<Setting> ofTopic(User user, Request request) {
+        user.needTopic(AclOperation.DESCRIBE_CONFIGS, request.path().get(1));
         return describe(user, request, kafka.here(), ConfigResource.Type.TOPIC);
     }
 
@@ -63,6 +64,7 @@ record SettingsApi(KafkaCalls kafka) {
                 .map(row -> new Setting(
                         row.name(), row.value(), row.isSensitive(), source(row.configSource()), row.documentation()))
                 .sorted(Comparator.comparing((Setting one) -> one.source().equals("default"))
+                        .thenComparing(one -> !DESTRUCTIVE.contains(one.name()))
                         .thenComparing(Setting::name));
         return Rows.matching(request, settings, Setting::name);
     }

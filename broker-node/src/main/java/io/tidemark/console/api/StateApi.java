@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 
@@ -59,7 +60,8 @@ record StateApi(Past past) {
             long index = Math.min(
                     HistoryApi.index(reading, request), reading.source().committed());
             ClusterImage image = window.at(index);
-            if (image == null) {
+            Optional<Long> timeMs = HistoryApi.time(request);
+            if (image == null || image.timestampMs() > timeMs.orElse(Long.MAX_VALUE)) {
                 throw new Refusal(
                         404,
                         reading.source().name() + " does not have the history at this moment;"
@@ -75,7 +77,7 @@ record StateApi(Past past) {
             Diagnosis diagnosis = new Diagnosis(image, absences, topics);
             return new State(
                     index,
-                    HistoryApi.time(request).orElse(image.timestampMs()),
+                    timeMs.orElse(image.timestampMs()),
                     event,
                     diagnosis.ofPartitions(),
                     BrokerApi.standings(image, absences, topics, user.caller().listener()),

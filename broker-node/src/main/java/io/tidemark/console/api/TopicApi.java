@@ -32,6 +32,8 @@ record TopicApi(Sources sources) {
             Long bytes,
             TrafficMeter.Traffic traffic) {}
 
+    record Detail(Row topic, boolean mayWrite, boolean mayDelete, boolean mayConfigure) {}
+
     /** @param start and {@code end}: the log start offset and the high watermark; null without an answer of the leader */
     record Partition(int partition, Placement placement, String start, String end) {}
 
@@ -58,8 +60,13 @@ record TopicApi(Sources sources) {
                 Row::name);
     }
 
-    Row one(User user, Request request) {
-        return row(named(user, request), sources.reports().take().answers());
+    Detail one(User user, Request request) {
+        TopicState topic = named(user, request);
+        return new Detail(
+                row(topic, sources.reports().take().answers()),
+                user.couldUse(AclOperation.WRITE, topic.name()),
+                user.couldUse(AclOperation.DELETE, topic.name()),
+                user.couldUse(AclOperation.ALTER_CONFIGS, topic.name()));
     }
 
     private static Row row(TopicState topic, Map<Integer, BrokerReport> reports) {
@@ -105,7 +112,7 @@ record TopicApi(Sources sources) {
         Survey.Result<WhyPage.Told> told = sources.ask(
                 state.replicas(),
                 WhyPage.QUESTION,
-                new WhyPage.Wanted(topic.name(), state.id().partition()));
+                new WhyPage.Wanted(topic.name(), state.id().partition(), user.seesCluster()));
         List<Explanation> brokers = new ArrayList<>();
         told.answers()
                 .forEach((broker, answer) -> brokers.add(new Explanation(

@@ -37,7 +37,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Creates and deletes topics, and writes records. */
 record TopicChanges(KafkaCalls kafka) {
-    private static final int LONGEST_TEXT = Short.MAX_VALUE;
+    /** A string of the protocol has 32 KB at most, and an error message may repeat several texts. */
+    private static final int LONGEST_TEXT = 10_000;
 
     /** A number that is null has the cluster's default. */
     record NewTopic(String name, Integer partitions, Short replicas, Map<String, String> settings) {}

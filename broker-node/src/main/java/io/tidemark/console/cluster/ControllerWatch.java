@@ -33,11 +33,17 @@ public final class ControllerWatch {
     /** Begins to ask. The result is null without an active controller. */
     public synchronized CompletableFuture<QuorumQuery.MembersAnswer> send() {
         if (question == null || question.isDone() && MonoClock.SYSTEM.now().since(asked) > FRESH_MS) {
+            // While no controller is active, pages do not wait for each new attempt to fail.
+            long patienceMs = question != null
+                            && question.join() == null
+                            && MonoClock.SYSTEM.now().since(asked) < 2 * SILENT_MS
+                    ? 0
+                    : PATIENCE_MS;
             asked = MonoClock.SYSTEM.now();
             question = quorum.members().toCompletableFuture().exceptionally(failure -> null);
-            answer = question.copy().completeOnTimeout(null, PATIENCE_MS, TimeUnit.MILLISECONDS);
+            answer = question.copy().completeOnTimeout(null, patienceMs, TimeUnit.MILLISECONDS);
         }
-        return answer;
+        return question.isDone() ? question : answer;
     }
 
     public List<Member> members() {

@@ -61,6 +61,7 @@ public final class KafkaCalls {
         MonoTime until = mutedUntil.getIfPresent(client);
         long leftMs = until == null ? 0 : until.since(MonoClock.SYSTEM.now());
         if (leftMs > 0) {
+            user.pauses(leftMs);
             throw new Refusal(
                     429,
                     client.principal() + " has used up a quota on broker " + broker + "; try again in "
@@ -83,7 +84,9 @@ public final class KafkaCalls {
     public static void check(String deed, short code, String message) {
         Errors error = Errors.forCode(code);
         if (error.exception() instanceof AuthorizationException) {
-            throw new Refusal(403, "cannot " + deed + ": this user needs an ACL for that (" + error + ")");
+            throw new Refusal(
+                    403,
+                    "cannot " + deed + ": this user needs an ACL for that (docs/reference/console-api.md names it)");
         }
         int status = switch (error) {
             case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, GROUP_ID_NOT_FOUND -> 404;
@@ -93,7 +96,18 @@ public final class KafkaCalls {
         };
         if (error != Errors.NONE) {
             throw new Refusal(
-                    status, "cannot " + deed + ": " + (Strings.isNullOrEmpty(message) ? error.message() : message));
+                    status, "cannot " + deed + ": " + (Strings.isNullOrEmpty(message) ? words(error) : message));
         }
+    }
+
+    /** Kafka's own sentences for the errors of an outage do not name its cause. */
+    public static String words(Errors error) {
+        return switch (error) {
+            case OFFSET_NOT_AVAILABLE -> "the new leader tells no end offset until enough replicas are in sync";
+            case NOT_LEADER_OR_FOLLOWER -> "the leader has changed, or cannot confirm that it still leads";
+            case COORDINATOR_NOT_AVAILABLE ->
+                "the coordinator cannot store offsets until enough of its replicas are in sync";
+            default -> error.message();
+        };
     }
 }

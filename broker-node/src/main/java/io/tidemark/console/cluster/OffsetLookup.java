@@ -65,13 +65,10 @@ public record OffsetLookup(KafkaCalls kafka, User user, TopicState topic, BiCons
                     }
                     for (ListOffsetsPartitionResponse row : rows) {
                         Errors error = Errors.forCode(row.errorCode());
-                        switch (error) {
-                            case NONE -> offsets.put(row.partitionIndex(), row.offset());
-                            case OFFSET_NOT_AVAILABLE ->
-                                problems.accept(
-                                        row.partitionIndex(),
-                                        "the new leader tells no end offset until enough replicas are in sync");
-                            default -> problems.accept(row.partitionIndex(), error.message());
+                        if (error == Errors.NONE) {
+                            offsets.put(row.partitionIndex(), row.offset());
+                        } else {
+                            problems.accept(row.partitionIndex(), KafkaCalls.words(error));
                         }
                     }
                 });

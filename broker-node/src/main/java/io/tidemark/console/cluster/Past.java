@@ -51,7 +51,9 @@ public final class Past implements AutoCloseable {
                 }
                 return use.of(reading);
             } catch (IOException | QueryCodec.QueryFailedException e) {
-                problem = ControllerClient.firstLine(e);
+                problem = ControllerClient.isClosedPort(ControllerClient.firstLine(e))
+                        ? "connection refused"
+                        : ControllerClient.firstLine(e);
                 close();
             }
         }

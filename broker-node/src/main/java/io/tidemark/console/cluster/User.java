@@ -34,6 +34,8 @@ public final class User implements Sight {
     private final ClusterImage image;
     private final Map<String, Boolean> described = new HashMap<>();
 
+    private long pauseMs;
+
     public User(Caller caller, Backend backend) {
         this.caller = caller;
         this.image = backend.image().get();
@@ -50,9 +52,23 @@ public final class User implements Sight {
         return image;
     }
 
+    /** The longest pause for which a quota has refused a request of this call; 0 if none has. */
+    public long pauseMs() {
+        return pauseMs;
+    }
+
+    void pauses(long ms) {
+        pauseMs = Math.max(pauseMs, ms);
+    }
+
     /** A filter: unlike {@link #need}, it leaves no line in the authorizer's log. */
     public boolean sees(ResourceType type, String name) {
         return rights.has(AclOperation.DESCRIBE, type, name);
+    }
+
+    /** Tells whether an action on a topic is worth offering. */
+    public boolean couldUse(AclOperation operation, String topic) {
+        return rights.has(operation, ResourceType.TOPIC, topic);
     }
 
     public boolean seesCluster() {

@@ -12,7 +12,7 @@ final class Hits {
     private static final int PAGE_BYTES = 1 << 20;
 
     /**
-     * @param rank the largest timestamp up to this record, so that the records of a partition keep their order
+     * @param rank the timestamp; for the oldest records the largest one so far, so that a partition keeps its order
      * @param transaction "committed", "aborted", "undecided", or null
      */
     record Hit(int partition, long rank, String transaction, RecordStream.Parsed record) {}

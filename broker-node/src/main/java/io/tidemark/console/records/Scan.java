@@ -161,7 +161,7 @@ public final class Scan {
         } else if (error == Errors.MESSAGE_TOO_LARGE) {
             fail(place, "the batch at offset " + place.next + " is larger than 16 MB; read it with 'tidemark consume'");
         } else if (error != Errors.NONE) {
-            fail(place, error.message());
+            fail(place, KafkaCalls.words(error));
         } else {
             Outcomes outcomes = new Outcomes(row, place.stable);
             for (RecordBatch batch : FetchResponse.recordsOrFail(row).batches()) {
@@ -203,7 +203,7 @@ public final class Scan {
                 if (record == null) {
                     return true;
                 }
-                place.rank = Math.max(place.rank, record.timestampMs());
+                place.rank = newest ? record.timestampMs() : Math.max(place.rank, record.timestampMs());
                 place.next = Math.min(place.end, record.offset() + 1);
                 scanned++;
                 Hits.Hit hit = new Hits.Hit(place.partition, place.rank, transaction, record);

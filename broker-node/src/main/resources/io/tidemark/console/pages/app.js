@@ -4,7 +4,7 @@ import { useEffect, useErrorBoundary, useState } from "preact/hooks";
 import { send, setToken, useApi } from "./parts/api.js";
 import { Session } from "./parts/dialog.js";
 import { h, visible } from "./parts/dom.js";
-import { Badge, Empty, Failed, Tabs, loaded } from "./parts/frame.js";
+import { Badge, Empty, Failed, Notice, Tabs, loaded } from "./parts/frame.js";
 import { useRoute } from "./parts/route.js";
 import { ZONE } from "./parts/words.js";
 import { Access } from "./views/access.js";
@@ -44,6 +44,12 @@ function View({ path: [section, name, ...rest] }) {
     return h(Failed, { error, retry });
   }
   return view ? h(view, { name, rest }) : h(Empty, { title: "The console has no such page" });
+}
+
+/** The overview has this among its problems. */
+function Doubt({ shown }) {
+  const { data } = useApi(["cluster", "status"], {}, () => 5000);
+  return shown && data?.doubt && h(Notice, { tone: "bad" }, data.doubt);
 }
 
 function switchTheme() {
@@ -88,7 +94,12 @@ function Frame({ welcome, path }) {
         ),
       ),
     ),
-    h("main", null, h(View, { key: JSON.stringify(path.slice(0, 2)), path })),
+    h(
+      "main",
+      null,
+      h(Doubt, { shown: !["", "overview"].includes(path[0]) }),
+      h(View, { key: JSON.stringify(path.slice(0, 2)), path }),
+    ),
     h("footer.bottom", null, `Cluster ${welcome.clusterId} · served by broker ${welcome.broker} · times in ${ZONE}`),
     h("div.message", { role: "status" }, message),
   );

@@ -17,6 +17,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.http.HttpClient;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,6 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
-import org.awaitility.Awaitility;
 
 /**
  * A cluster with Kafka's authorizer in this process. Every user has a certificate with its name, and only "admin" is a
@@ -120,6 +120,7 @@ final class AuthorizedCluster implements AutoCloseable {
         properties.put("listener.name.other.ssl.keystore.password", SECRET);
         properties.put("authorizer.class.name", StandardAuthorizer.class.getName());
         properties.put("super.users", "User:" + ADMIN);
+        properties.put("console.port", "0");
         properties.put("num.network.threads", "1");
 
         properties.put("offsets.topic.replication.factor", String.valueOf(replicas));
@@ -172,6 +173,16 @@ final class AuthorizedCluster implements AutoCloseable {
         return admin;
     }
 
+    /** Returns the console of broker 1, for a browser with the user's certificate. */
+    ConsoleClient console(String user) {
+        try (Certificates certificates = Certificates.open(user, keys(user))) {
+            return new ConsoleClient(
+                    HttpClient.newBuilder().sslContext(certificates.context()).build(),
+                    brokers.get(0).console(),
+                    "");
+        }
+    }
+
     /** Returns the properties of an unmodified client. */
     Map<String, Object> client(String user) {
         Map<String, Object> properties = new HashMap<>(keys(user));
@@ -204,7 +215,7 @@ final class AuthorizedCluster implements AutoCloseable {
         Uuid id = admin.createTopics(List.of(new NewTopic(name, replicas)))
                 .topicId(name)
                 .get();
-        awaitSameMetadata();
+        BrokerCluster.awaitSameMetadata(brokers);
         return id;
     }
 
@@ -232,7 +243,7 @@ final class AuthorizedCluster implements AutoCloseable {
     /** Returns when the ACLs are in force on every broker. */
     void add(AclBinding... acls) throws Exception {
         admin.createAcls(List.of(acls)).all().get();
-        awaitSameMetadata();
+        BrokerCluster.awaitSameMetadata(brokers);
     }
 
     void remove(AclBinding... acls) throws Exception {
@@ -241,17 +252,7 @@ final class AuthorizedCluster implements AutoCloseable {
                         .all()
                         .get())
                 .hasSize(acls.length);
-        awaitSameMetadata();
-    }
-
-    private void awaitSameMetadata() {
-        long newest = brokers.stream()
-                .mapToLong(broker -> broker.image().index())
-                .max()
-                .orElseThrow();
-        Awaitility.await()
-                .atMost(BrokerCluster.PATIENCE)
-                .until(() -> brokers.stream().allMatch(broker -> broker.image().index() >= newest));
+        BrokerCluster.awaitSameMetadata(brokers);
     }
 
     /** Sends a request to broker 1, on the one connection of that user, and returns the response. */

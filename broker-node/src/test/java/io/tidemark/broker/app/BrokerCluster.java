@@ -15,6 +15,7 @@ import io.tidemark.quorum.ratis.QuorumHarness;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -208,6 +209,21 @@ public final class BrokerCluster implements AutoCloseable {
                 .map(broker -> broker.endpoints().get(0))
                 .map((Endpoint endpoint) -> endpoint.host() + ":" + endpoint.port())
                 .collect(Collectors.joining(","));
+    }
+
+    /** Waits until each running broker has the metadata that any of them has now. */
+    void awaitSameMetadata() {
+        awaitSameMetadata(brokers.values());
+    }
+
+    static void awaitSameMetadata(Collection<Broker> brokers) {
+        long newest = brokers.stream()
+                .mapToLong(broker -> broker.image().index())
+                .max()
+                .orElseThrow();
+        Awaitility.await()
+                .atMost(BrokerCluster.PATIENCE)
+                .until(() -> brokers.stream().allMatch(broker -> broker.image().index() >= newest));
     }
 
     public List<String> fatal() {

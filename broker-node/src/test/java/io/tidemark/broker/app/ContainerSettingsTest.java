@@ -51,7 +51,18 @@ class ContainerSettingsTest {
                         "advertised.listeners",
                         "A://k:1,B://[::1]:2",
                         "listeners",
-                        "A://0.0.0.0:1,B://0.0.0.0:2"));
+                        "A://0.0.0.0:1,B://0.0.0.0:2",
+                        "console.host",
+                        "0.0.0.0"));
+    }
+
+    @Test
+    void consoleDoesNotPublishAListenerThatIsOnLoopback() {
+        assertThat(read(Map.of("KAFKA_LISTENERS", "SSL://:9092,ADMIN://localhost:9094")))
+                .doesNotContainKey("console.host");
+        assertThat(read(Map.of(
+                        "KAFKA_LISTENERS", "SSL://:9092,C://localhost:9093", "KAFKA_CONTROLLER_LISTENER_NAMES", "C")))
+                .containsEntry("console.host", "0.0.0.0");
     }
 
     @Test

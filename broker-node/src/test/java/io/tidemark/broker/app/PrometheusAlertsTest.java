@@ -29,7 +29,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -212,11 +211,8 @@ class PrometheusAlertsTest {
             admin.alterConsumerGroupOffsets("billing", Map.of(old, new OffsetAndMetadata(0)))
                     .all()
                     .get();
-            admin.deleteRecords(Map.of(old, RecordsToDelete.beforeOffset(1)))
-                    .all()
-                    .get();
         }
-        expect("TidemarkGroupLags", "TidemarkRetentionReachesGroup", "TidemarkGroupLostRecords");
+        expect("TidemarkGroupLags", "TidemarkRetentionReachesGroup");
     }
 
     private void everyPanelOfTheDashboardHasData() throws IOException {

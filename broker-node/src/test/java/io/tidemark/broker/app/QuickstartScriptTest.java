@@ -71,6 +71,11 @@ class QuickstartScriptTest {
         String printed = succeeds(quickstart);
         String[] parts = printed.split("To use it:\n|To end it:\n");
         assertThat(parts).as(printed).hasSize(3);
+        assertThat(new ConsoleClient(parts[0].substring(parts[0].lastIndexOf("http://"))
+                                .strip())
+                        .get("history?topic=quickstart")
+                        .toString())
+                .contains(" lost: process gone");
         for (String command : commands(parts[1])) {
             succeeds(command);
         }

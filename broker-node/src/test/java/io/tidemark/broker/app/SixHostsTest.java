@@ -92,6 +92,7 @@ class SixHostsTest {
         List<String> acked = new ArrayList<>(client("write", "0", "300", "orders", "3"));
         assertThat(acked).hasSize(300);
 
+        consoleIsReachedThroughATunnel();
         drillRunsOverSshBesideTheTopicOfTheSameName();
 
         long before = process(2);
@@ -132,6 +133,31 @@ class SixHostsTest {
         Run down = succeeds("down");
         assertThat(down.output().lines()).hasSize(6).allMatch(line -> line.startsWith("stopped: "));
         assertThat(cluster("stop", "2").output()).contains("10.99.0.5: ", "node 2 is not running");
+    }
+
+    private void consoleIsReachedThroughATunnel() throws Exception {
+        Path visit = Files.writeString(directory.resolve("visit"), """
+                #!/bin/bash
+                (exec 3<>/dev/tcp/10.99.0.5/23092) 2>/dev/null && exit 1
+                exec 4< <(exec "$@")
+                trap "kill $!" EXIT
+                read -r address <&4 && echo "$address"
+                exec 3<>/dev/tcp/127.0.0.1/24000
+                printf '%s\\r\\n' 'GET /api/v1/login HTTP/1.0' 'Host: localhost' 'X-Tidemark-Console: 1' '' >&3
+                cat <&3
+                """);
+        assertThat(visit.toFile().setExecutable(true)).isTrue();
+        Run visited = script(
+                visit.toString(),
+                List.of(
+                        SCRIPTS.resolve("tidemark").toString(),
+                        "console",
+                        "2",
+                        "--port",
+                        "24000",
+                        "--data",
+                        directory.resolve("operator").toString()));
+        assertThat(visited.output()).contains("http://127.0.0.1:24000/", "\"broker\":2");
     }
 
     private void drillRunsOverSshBesideTheTopicOfTheSameName() throws Exception {

@@ -3,16 +3,28 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.net.InetAddresses;
+import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.config.ConfigException;
+import io.tidemark.config.Listener;
+import io.tidemark.config.Listeners;
+import io.tidemark.config.SecurityConfig;
 import io.tidemark.config.SecurityProtocol;
+import io.tidemark.console.http.Request;
+import io.tidemark.console.login.Entrance;
+import io.tidemark.model.codec.Json;
+import io.tidemark.model.metadata.ClusterImage;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -21,6 +33,8 @@ import org.apache.kafka.common.requests.SaslAuthenticateResponse;
 import org.apache.kafka.common.requests.SaslHandshakeRequest;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.awaitility.Awaitility;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.RsaJsonWebKey;
@@ -104,6 +118,48 @@ class TokenLoginTest {
     private static SaslAuthenticateResponse present(RawClient client, String token) throws IOException {
         client.call(new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"), (short) 1));
         return step(client, "n,,\1auth=Bearer " + token + "\1\1");
+    }
+
+    @Test
+    void consoleTakesATokenUntilItExpiresAndAPasswordOnlyOverLoopback() throws Exception {
+        Map<String, String> keys = keys();
+        keys.put("sasl.enabled.mechanisms", "OAUTHBEARER,PLAIN");
+        keys.put(
+                "listener.name.web.plain.sasl.jaas.config",
+                PlainLoginModule.class.getName() + " required user_bob=secret;");
+        Listener web = new Listener("WEB", SecurityProtocol.SASL_PLAINTEXT, "", 0);
+        SecuredListeners secured = new SecuredListeners(
+                new Listeners(List.of(web), List.of(web), ""),
+                new SecurityConfig(keys, Optional.empty()),
+                Optional.empty(),
+                () -> ClusterImage.EMPTY,
+                ListenerSecurity.Deadlines.USUAL);
+        try (AutoCloseable closed = secured::close) {
+            Entrance entrance = new Entrance(web, secured.of("WEB"), ClusterImage.EMPTY::access);
+            Function<Map<String, String>, Request> session = credential ->
+                    fromBrowser("127.0.0.1", Map.of(), entrance.logIn(fromBrowser("127.0.0.1", credential, null)));
+            Map<String, String> bob = Map.of("user", "bob", "password", "secret");
+            assertThat(entrance.caller(session.apply(bob)).orElseThrow().principal())
+                    .hasToString("User:bob");
+            assertThatThrownBy(() -> entrance.logIn(fromBrowser("10.0.0.1", bob, null)))
+                    .hasMessageContaining("unencrypted");
+            assertThatThrownBy(() -> session.apply(Map.of("token", token("other", "us", "tidemark", 600))))
+                    .hasMessageContaining("not valid");
+            Request alice = session.apply(Map.of("token", token("issuer", "us", "tidemark", 4)));
+            assertThat(entrance.caller(alice).orElseThrow().principal()).hasToString("User:alice");
+            Awaitility.await().until(() -> entrance.caller(alice).isEmpty());
+        }
+    }
+
+    private static Request fromBrowser(String address, Map<String, String> body, String session) {
+        return new Request(
+                "POST",
+                List.of("login"),
+                Map.of(),
+                Json.of(body).getBytes(StandardCharsets.UTF_8),
+                session,
+                InetAddresses.forString(address),
+                Optional.empty());
     }
 
     @Test

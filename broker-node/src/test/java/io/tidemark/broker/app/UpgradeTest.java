@@ -3,8 +3,12 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterables;
 import io.tidemark.released.Release;
+import io.tidemark.tls.Certificates;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -60,6 +64,7 @@ class UpgradeTest {
 
                 // A newer active controller, with older followers and brokers.
                 upgrade.upgrade(1);
+                consoleNamesTheOlderBrokers(cluster);
                 cluster.succeeds("quorum transfer 101");
                 upgrade.refusesToRaise();
                 changeAndCheck(users, load);
@@ -99,6 +104,27 @@ class UpgradeTest {
                 load.whilePaused(upgrade::checkReplicas);
                 assertThat(load.acked(UpgradeLoad.PLAIN)).hasSizeGreaterThan(1000);
             }
+        }
+    }
+
+    private void consoleNamesTheOlderBrokers(ProcessCluster cluster) throws Exception {
+        Path files = data.resolve("cluster/security/users/admin");
+        String address =
+                Iterables.getLast(cluster.succeeds("console").output().lines().toList());
+        try (Certificates trust = Certificates.open(
+                "browser",
+                Map.of(
+                        "ssl.truststore.type",
+                        "PEM",
+                        "ssl.truststore.location",
+                        files.resolve("ca.pem").toString()))) {
+            ConsoleClient console = new ConsoleClient(
+                            HttpClient.newBuilder().sslContext(trust.context()).build(), address, "")
+                    .logIn("{'user':'admin','password':'"
+                            + Files.readString(files.resolve("password")).strip() + "'}");
+            assertThat(console.get("cluster").toString())
+                    .contains("broker 2 does not answer: it runs an older version");
+            assertThat(console.get("state").path("brokers")).hasSize(3);
         }
     }
 

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the HTML report in a real browser. Skipped if there is no Chromium. */
 @Tag("machine")
 class ReportInBrowserTest {
-    private static final List<String> BROWSERS = List.of("chromium", "chromium-browser", "google-chrome");
 
     /** Runs in the page and reports texts that lie outside the picture or overlap. */
     private static final String PROBE = """
@@ -108,7 +106,7 @@ class ReportInBrowserTest {
 
     private String browse(Path page, int width, String wanted) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
-                browser(),
+                TestSoftware.browser(),
                 "--headless",
                 "--no-sandbox",
                 "--disable-gpu",
@@ -138,14 +136,5 @@ class ReportInBrowserTest {
         } catch (IOException e) {
             return e.toString();
         }
-    }
-
-    private static String browser() {
-        return Stream.of(System.getenv("PATH").split(":"))
-                .flatMap(folder -> BROWSERS.stream().map(name -> Path.of(folder, name)))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .map(Path::toString)
-                .orElseThrow(() -> new AssertionError("the browser is gone"));
     }
 }

@@ -128,7 +128,9 @@ public final class HistoryWindow {
                     ? null
                     : load(known + 1, stretch -> stretch.after.timestampMs() > timeMs);
             if (found == null || found.after.timestampMs() <= timeMs) {
-                return Math.min(source.committed(), (found == null ? known : found.last) + 1);
+                long last = found == null ? known : Math.max(known, found.last);
+                ClusterImage state = at(last);
+                return last >= source.committed() || state != null && state.timestampMs() >= timeMs ? last : last + 1;
             }
         }
         return steps(found).stream()

@@ -163,7 +163,9 @@ final class FixtureLog implements AutoCloseable {
 
     private void configuration() {
         RaftConfigurationProto.Builder peers = RaftConfigurationProto.newBuilder();
-        members.forEach(id -> peers.addPeers(RaftPeerProto.newBuilder().setId(ByteString.copyFromUtf8("" + id))));
+        members.forEach(id -> peers.addPeers(RaftPeerProto.newBuilder()
+                .setId(ByteString.copyFromUtf8("" + id))
+                .setAddress("127.0.0.1:19" + id)));
         write(LogEntryProto.newBuilder().setConfigurationEntry(peers));
     }
 

@@ -64,6 +64,8 @@ final class LogSpeed {
                     }
                 }
             }
+            // So that one controller can run on this log.
+            log.members(FixtureLog.CONTROLLER);
             log.committed();
         }
     }

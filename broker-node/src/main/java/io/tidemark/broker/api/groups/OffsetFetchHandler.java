@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -109,7 +110,8 @@ final class OffsetFetchHandler implements ApiHandler {
             }
             ClusterImage current = image.get();
             OffsetFetchRequestGroup there = group.duplicate().setTopics(new ArrayList<>());
-            for (OffsetFetchResponseTopics topic : all.topics()) {
+            // After a failed write, the coordinator lists the entries that it has reverted twice.
+            for (OffsetFetchResponseTopics topic : new LinkedHashSet<>(all.topics())) {
                 if (current.topic(topic.name()) != null
                         && call.rights().has(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
                     there.topics()
@@ -117,6 +119,7 @@ final class OffsetFetchHandler implements ApiHandler {
                                     .setName(topic.name())
                                     .setPartitionIndexes(topic.partitions().stream()
                                             .map(OffsetFetchResponsePartitions::partitionIndex)
+                                            .distinct()
                                             .toList()));
                 }
             }

@@ -3,8 +3,10 @@ package io.tidemark.broker.coordinator.group;
 import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -16,7 +18,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/** Reads the offsets of all groups that this broker coordinates. Blocks; one thread at a time. */
+/**
+ * Reads the offsets of all groups that this broker coordinates. Blocks; one thread at a time. After a failed write, Kafka's
+ * coordinator lists the entries that it has reverted twice, so repetitions are dropped.
+ */
 public final class CommittedOffsets {
     private static final long PATIENCE_MS = 5_000;
 
@@ -26,8 +31,8 @@ public final class CommittedOffsets {
     /** @param unfinished the records that a share group has yet to finish; Long.MAX_VALUE for other groups */
     public record Offset(String topic, int partition, long offset, long unfinished) {}
 
-    /** @param offsets null if they cannot be read now */
-    public record Group(String id, String type, String state, List<Offset> offsets) {}
+    /** @param known false if the offsets cannot be read now: the partitions of the last reading then have the offset -1 */
+    public record Group(String id, String type, String state, boolean known, List<Offset> offsets) {}
 
     /** @param complete false if some groups are being loaded, and may be missing */
     public record Reading(List<Group> groups, boolean complete) {}
@@ -35,6 +40,7 @@ public final class CommittedOffsets {
     private final Groups groups;
     private final AuthorizableRequestContext self;
     private List<ListedGroup> listed = List.of();
+    private Map<String, List<Offset>> last = Map.of();
 
     public CommittedOffsets(Groups groups, AuthorizableRequestContext self) {
         this.groups = groups;
@@ -50,13 +56,14 @@ public final class CommittedOffsets {
         ListGroupsResponseData list = orNull(coordinator.listGroups(self, new ListGroupsRequestData()))
                 .join();
         boolean complete = list != null && list.errorCode() == Errors.NONE.code();
-        listed = complete ? list.groups() : listed;
+        listed = complete ? list.groups().stream().distinct().toList() : listed;
         List<Group> found = new ArrayList<>();
         for (List<ListedGroup> some : Lists.partition(listed, GROUPS_AT_A_TIME)) {
             List<CompletableFuture<Group>> reads =
                     some.stream().map(group -> read(coordinator, group)).toList();
             reads.forEach(read -> found.add(read.join()));
         }
+        last = found.stream().collect(Collectors.toMap(Group::id, Group::offsets, (one, again) -> one));
         return new Reading(found, complete);
     }
 
@@ -76,7 +83,18 @@ public final class CommittedOffsets {
                                 new OffsetFetchRequestGroup().setGroupId(id).setTopics(null),
                                 false)
                         .thenApply(CommittedOffsets::ofConsumers);
-        return orNull(offsets).thenApply(read -> new Group(id, group.groupType(), group.groupState(), read));
+        List<Offset> before = last.getOrDefault(id, List.of());
+        return orNull(offsets)
+                .thenApply(read -> new Group(
+                        id,
+                        group.groupType(),
+                        group.groupState(),
+                        read != null,
+                        read != null
+                                ? read.stream().distinct().toList()
+                                : before.stream()
+                                        .map(old -> new Offset(old.topic(), old.partition(), -1, Long.MAX_VALUE))
+                                        .toList()));
     }
 
     private static List<Offset> ofConsumers(OffsetFetchResponseGroup group) {

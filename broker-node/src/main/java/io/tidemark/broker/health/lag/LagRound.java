@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,7 +42,7 @@ final class LagRound {
     List<Ask> asks(Map<Place, UnreadQuery.Finding> earlier) {
         Map<Integer, Set<Place>> byLeader = new HashMap<>();
         for (CommittedOffsets.Group group : groups) {
-            for (CommittedOffsets.Offset offset : offsets(group)) {
+            for (CommittedOffsets.Offset offset : group.offsets()) {
                 PartitionState state = state(offset);
                 if (state != null && state.hasLeader() && offset.offset() >= 0) {
                     byLeader.computeIfAbsent(state.leader(), first -> new LinkedHashSet<>())
@@ -71,9 +70,13 @@ final class LagRound {
                     .rows()
                     .add(
                             known == null
-                                    ? new UnreadQuery.Row(partition, place.committed(), UnreadQuery.NO_STAMP, -1)
+                                    ? new UnreadQuery.Row(partition, place.committed(), UnreadQuery.NO_STAMP, -1, 0)
                                     : new UnreadQuery.Row(
-                                            partition, known.offset(), known.stamp(), known.timestampMs()));
+                                            partition,
+                                            known.offset(),
+                                            known.stamp(),
+                                            known.timestampMs(),
+                                            known.lost()));
         }
         return new UnreadQuery(topics);
     }
@@ -94,7 +97,7 @@ final class LagRound {
         for (CommittedOffsets.Group group : groups) {
             Map<TopicPartition, Long> earlier = records(before.get(group.id()));
             Map<String, List<GroupLag.OfPartition>> topics = new TreeMap<>();
-            for (CommittedOffsets.Offset offset : offsets(group)) {
+            for (CommittedOffsets.Offset offset : group.offsets()) {
                 PartitionState state = state(offset);
                 if (state != null) {
                     Long was = earlier.get(new TopicPartition(offset.topic(), offset.partition()));
@@ -104,8 +107,7 @@ final class LagRound {
             }
             List<GroupLag.OfTopic> sums = new ArrayList<>();
             topics.forEach((topic, rows) -> sums.add(GroupLag.OfTopic.of(topic, rows)));
-            result.put(
-                    group.id(), new GroupLag(group.id(), group.type(), group.state(), group.offsets() != null, sums));
+            result.put(group.id(), new GroupLag(group.id(), group.type(), group.state(), group.known(), sums));
         }
         return result;
     }
@@ -126,7 +128,7 @@ final class LagRound {
                 lag.held() ? found.hold() : null,
                 new GroupLag.Sum(
                         lag.records(),
-                        lag.lost(),
+                        Math.min(lag.lost(), found.lost()),
                         lag.ageMs(),
                         margin.isPresent() ? margin.getAsLong() : null,
                         was == null ? 0 : lag.records() - was,
@@ -145,10 +147,6 @@ final class LagRound {
             }
         }
         return records;
-    }
-
-    private static List<CommittedOffsets.Offset> offsets(CommittedOffsets.Group group) {
-        return Objects.requireNonNullElse(group.offsets(), List.of());
     }
 
     private PartitionState state(CommittedOffsets.Offset offset) {

@@ -118,8 +118,7 @@ public final class LagSampler implements AutoCloseable {
         latest = new Measured(nowMs, read.complete(), round.result(older.groups(), nowMs));
         newer = turns ? latest : newer;
         long rows = read.groups().stream()
-                .mapToLong(group ->
-                        group.offsets() == null ? 1 : 1 + group.offsets().size())
+                .mapToLong(group -> 1 + group.offsets().size())
                 .sum();
         quietUntil = MonoClock.SYSTEM.now().plus(Math.max(LEAST_PAUSE_MS, (long) (rows / OFFSETS_PER_MS)));
     }

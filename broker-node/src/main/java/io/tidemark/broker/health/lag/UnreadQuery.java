@@ -13,9 +13,9 @@ public record UnreadQuery(List<Topic> topics) {
 
     record Topic(String id, List<Row> rows) {}
 
-    /** @param stamp and {@code timestampMs}: those of an earlier finding at {@code from} */
+    /** @param stamp with {@code timestampMs} and {@code lost}: those of an earlier finding at {@code from} */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
-    record Row(int partition, long from, long stamp, long timestampMs) {}
+    record Row(int partition, long from, long stamp, long timestampMs, long lost) {}
 
     /** @param rows in the order of the question; null for a partition that the broker does not lead or cannot read */
     public record Answer(List<Finding> rows) {}
@@ -25,6 +25,7 @@ public record UnreadQuery(List<Topic> topics) {
      * @param complete false if the search has ended early, in a long run of aborted batches
      * @param stamp while the leader has the same stamp, compaction has not removed the record
      * @param hold names the transaction at the last stable offset, if the search has ended there or behind it
+     * @param lost the deleted offsets that no search had passed, so without a marker at which the group has finished
      */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     record Finding(
@@ -36,5 +37,6 @@ public record UnreadQuery(List<Topic> topics) {
             boolean complete,
             long stamp,
             long retentionMs,
-            String hold) {}
+            String hold,
+            long lost) {}
 }

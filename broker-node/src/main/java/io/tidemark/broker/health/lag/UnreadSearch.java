@@ -83,7 +83,8 @@ final class UnreadSearch implements ReadSink {
                 complete,
                 validFor,
                 host.log().settings().retention().ms(),
-                offset >= log.stable() ? StableOffsetHold.holder(host) : null));
+                offset >= log.stable() ? StableOffsetHold.holder(host) : null,
+                asked.lost() + Math.max(0, log.start() - asked.from())));
     }
 
     @Override

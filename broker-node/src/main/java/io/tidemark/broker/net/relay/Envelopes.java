@@ -24,7 +24,7 @@ import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuild
  * @param principals returns nothing for a plain listener
  */
 public record Envelopes(Function<String, Optional<Principals>> principals) {
-    EnvelopeRequest wrap(Caller caller, ByteBuffer request) {
+    public EnvelopeRequest wrap(Caller caller, ByteBuffer request) {
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         out.writeUTF(caller.listener());
         out.writeUTF(caller.protocol().name());

@@ -5,6 +5,9 @@ import { ZONE } from "./words.js";
 
 export const POLL_MS = 2000;
 const PATIENCE_MS = 30000;
+
+/** Data counts as out of date if a poll takes this long. */
+const LATE_MS = 5000;
 const TOKEN = "tidemark-token";
 
 /** Makes all views load their data now. */
@@ -70,6 +73,13 @@ export function useApi(path, parameters = {}, pause = () => POLL_MS) {
     }
     own.busy = true;
     const loaded = own.wanted;
+    const late = setTimeout(
+      () =>
+        setState((old) =>
+          old.data && old.loaded === loaded ? { error: new Error("this broker is slow to answer"), ...old } : old,
+        ),
+      LATE_MS,
+    );
     let wait;
     try {
       const data = await get(own.path, own.parameters);
@@ -82,6 +92,7 @@ export function useApi(path, parameters = {}, pause = () => POLL_MS) {
       // Each missing right is a line in the authorizer's log.
       wait = error.status === 403 ? null : POLL_MS;
     }
+    clearTimeout(late);
     own.busy = false;
     if (own.again) {
       load();

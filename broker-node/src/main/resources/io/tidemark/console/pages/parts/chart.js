@@ -13,13 +13,26 @@ const PERIODS = [
   ["3h", "3 h"],
   ["24h", "24 h"],
 ];
+const ROUND_SECONDS = [
+  5,
+  15,
+  30,
+  60,
+  300,
+  900,
+  1800,
+  3600,
+  10800,
+  43200,
+  ...[1, 2, 7, 30, 365, 10000].map((days) => days * 86400),
+];
 const COMPACT = new Intl.NumberFormat("en-US", { notation: "compact" });
 
 /** A point between two gaps makes no line, so it gets a dot. */
 const lonePoints = (plot, series) =>
   plot.data[series].flatMap((point, i, all) => (point != null && all[i - 1] == null && all[i + 1] == null ? [i] : []));
 
-function options(box, lines, tick, least, hover) {
+function options(box, lines, { tick, least, steps }, hover) {
   const stroke = "#7d8b97";
   const axis = {
     stroke,
@@ -43,7 +56,7 @@ function options(box, lines, tick, least, hover) {
         incrs: [1, 2, 5, 15, 30, 60, 180, 360, 720].map((minutes) => minutes * 60000),
         values: (plot, times) => times.map((ms) => clock(ms).slice(0, 5)),
       },
-      { ...axis, size: 66, values: (plot, values) => values.map(tick) },
+      { ...axis, size: 66, incrs: steps, values: (plot, values) => values.map(tick) },
     ],
     series: [
       {},
@@ -58,13 +71,17 @@ function options(box, lines, tick, least, hover) {
   };
 }
 
-function Chart({ title, times, lines, words, tick = words, least }) {
+function Chart({ title, times, lines, words, tick = words, least, steps }) {
   const box = useRef();
   const plot = useRef();
   const [at, hover] = useState(null);
   const data = [times, ...lines.map((line) => line.points)];
   useEffect(() => {
-    const drawn = (plot.current = new uPlot(options(box.current, lines, tick, least, hover), data, box.current));
+    const drawn = (plot.current = new uPlot(
+      options(box.current, lines, { tick, least, steps }, hover),
+      data,
+      box.current,
+    ));
     const sizes = new ResizeObserver(([{ contentRect }]) =>
       drawn.setSize({ width: contentRect.width, height: HEIGHT }),
     );
@@ -140,7 +157,7 @@ export const LagCharts = ({ path }) =>
     title: "Lag",
     path,
     first: { title: "Records", words: (value) => number(value && Math.round(value)), tick: COMPACT.format, least: 10 },
-    second: { title: "Age of the oldest unread record", words: duration, least: 10 },
+    second: { title: "Age of the oldest unread record", words: duration, least: 10, steps: ROUND_SECONDS },
     lines: (series, which) => [
       {
         name: "all partitions",

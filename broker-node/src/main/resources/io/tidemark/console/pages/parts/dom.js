@@ -29,3 +29,6 @@ export function h(type, props, ...children) {
   }
   return element(tag, own, ...children.map(escape));
 }
+
+/** True if a key goes to a field or a dialog, and so is no shortcut. */
+export const isTyped = (event) => event.target.closest("input:not([type=range]), textarea, dialog") != null;

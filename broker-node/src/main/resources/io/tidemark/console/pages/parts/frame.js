@@ -48,7 +48,7 @@ export const Title = ({ name, parents = [], badges, children }) =>
           null,
           parents.map(([text, path]) => h("a", { href: link(path) }, text)),
         ),
-      h("h1", null, h("span", null, name), badges),
+      h("h1", null, h("span", { title: name }, name), badges),
     ),
     h("div.tools", null, children),
   );

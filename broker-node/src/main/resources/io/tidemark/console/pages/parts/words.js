@@ -63,3 +63,6 @@ export const plain = (name) =>
 
 /** Quotes a word for a shell. */
 export const quoted = (word) => (/^[\w.:=@/+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+/** Quotes the last word of a command, which must not pass for an option. */
+export const named = (name) => (name.startsWith("-") ? "-- " : "") + quoted(name);

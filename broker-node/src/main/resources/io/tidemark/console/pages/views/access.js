@@ -69,6 +69,7 @@ export function Access({ name }) {
       null,
       loaded(useApi(path, paging()), (data) => h(Table, { page: data.acls ?? data, columns, empty: empty(data) })),
     ),
+    h("p.muted", null, "Principals in the brokers' super.users may do everything, without an ACL."),
     h(Command, { text: command }),
   ];
 }

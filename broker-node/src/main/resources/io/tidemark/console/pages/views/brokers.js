@@ -9,13 +9,15 @@ import { UNKNOWN, bytes, count, duration, number, quoted, rate, time } from "../
 import { Balance } from "./balance.js";
 import { Settings } from "./settings.js";
 
-const state = ({ broker }) =>
-  h(
-    Badge,
-    { tone: nodeTone(broker.state), title: broker.why },
-    broker.state,
-    broker.sinceMs && ` ${time(broker.sinceMs)}`,
-  );
+const state = ({ broker, load }) =>
+  broker.state === "ready" && !load
+    ? h(Badge, { tone: "warn" }, "no answer")
+    : h(
+        Badge,
+        { tone: nodeTone(broker.state), title: broker.why },
+        broker.state,
+        broker.sinceMs && ` ${time(broker.sinceMs)}`,
+      );
 
 function disk({ load }) {
   if (!(load?.diskBytes > 0)) {

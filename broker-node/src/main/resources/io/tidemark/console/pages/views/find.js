@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { useApi } from "../parts/api.js";
 import { Modal } from "../parts/dialog.js";
-import { h } from "../parts/dom.js";
+import { h, isTyped } from "../parts/dom.js";
 import { Empty, loaded } from "../parts/frame.js";
 import { go, link } from "../parts/route.js";
 
@@ -71,7 +71,7 @@ export function Find() {
   const close = () => setOpen(false);
   useEffect(() => {
     const onKey = (event) => {
-      if (event.key === "/" && !event.target.closest("input:not([type=range]), textarea, dialog")) {
+      if (event.key === "/" && !isTyped(event)) {
         event.preventDefault();
         setOpen(true);
       }

@@ -7,7 +7,7 @@ import { Card, Command, Empty, Field, Figures, Filter, Notice, Title, loaded } f
 import { partitionLink } from "../parts/health.js";
 import { link } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
-import { UNKNOWN, count, duration, number, quoted, time } from "../parts/words.js";
+import { UNKNOWN, count, duration, named, number, quoted, time } from "../parts/words.js";
 import { groupState, lagRecords, lagTime, trend } from "./groups.js";
 
 const effect = ({ partitions, skipped, repeated, withoutOffset }) =>
@@ -42,7 +42,7 @@ function SeekFields({ name }) {
       { tone: error ? "warn" : "plain" },
       error?.message ?? (data ? `After this move, ${effect(data)}.` : "Counting…"),
     ),
-    h(Command, { text: `group seek ${quoted(name)} --to ${quoted(to)}${topic && ` --topic ${quoted(topic)}`}` }),
+    h(Command, { text: `group seek --to ${quoted(to)}${topic && ` --topic=${quoted(topic)}`} ${named(name)}` }),
   ];
 }
 
@@ -133,6 +133,6 @@ export function Group({ name }) {
           h(Table, { page: members, columns: MEMBERS }),
         ),
     ]),
-    h(Command, { text: `group lag ${quoted(name)}` }),
+    h(Command, { text: `group lag ${named(name)}` }),
   ];
 }

@@ -33,7 +33,7 @@ export function trend({ lag }) {
     return UNKNOWN;
   }
   if (lag.lost > 0) {
-    return h(Badge, { tone: "bad" }, `${number(lag.lost)} lost to retention`);
+    return h(Badge, { tone: "bad" }, `up to ${number(lag.lost)} lost to retention`);
   }
   if (lag.seconds < SETTLED_S) {
     return h("span.muted", null, lag.records ? "recent" : "caught up");

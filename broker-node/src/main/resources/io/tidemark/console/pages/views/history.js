@@ -1,9 +1,9 @@
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import { POLL_MS, get, useApi } from "../parts/api.js";
 import { Session } from "../parts/dialog.js";
-import { h } from "../parts/dom.js";
+import { h, isTyped } from "../parts/dom.js";
 import { Card, Choice, Command, Failed, Notice, Title, loaded, submits } from "../parts/frame.js";
-import { adjust, route } from "../parts/route.js";
+import { adjust, go, route } from "../parts/route.js";
 import { paging } from "../parts/table.js";
 import { UNKNOWN, ago, exactTime, quoted } from "../parts/words.js";
 import { Events, searchEvents, useEvents } from "./events.js";
@@ -57,6 +57,17 @@ function Slider({ filter, state, events }) {
   const { at, span, to } = route().query;
   const outline = useApi(["history", "outline"], { span, to }, ({ read }) => (read < 1 ? 50 : POLL_MS));
   const step = useSteps(filter, state.data);
+  useEffect(() => {
+    function onKey(event) {
+      const direction = { ArrowLeft: "back", ArrowRight: "forward" }[event.key];
+      if (direction && !event.altKey && !event.metaKey && !isTyped(event)) {
+        event.preventDefault();
+        step(direction);
+      }
+    }
+    addEventListener("keydown", onKey);
+    return () => removeEventListener("keydown", onKey);
+  }, []);
   // The handle follows a drag at once, before the state arrives.
   const timeMs = at == null ? null : (at.endsWith("Z") && Date.parse(at)) || state.data?.timeMs;
   const zoom = (width) => adjust({ span: width, to: width && timeMs ? Math.round(timeMs + width / 2) : null });
@@ -86,7 +97,7 @@ function Slider({ filter, state, events }) {
         h("button", { onClick: () => adjust({ at: null }), disabled: at == null }, "Now"),
         h(
           "form",
-          { onSubmit: submits(adjust) },
+          { onSubmit: submits((fields) => go(route().path, { ...route().query, ...fields })) },
           h("input", {
             name: "at",
             placeholder: "Go to -10m, 10:42",
@@ -97,7 +108,7 @@ function Slider({ filter, state, events }) {
         h(Choice, { label: "Width of the slider", options: SPANS, value: span, choose: zoom }),
       ),
     ),
-    loaded(outline, (data) => h(Timeline, { outline: data, events, timeMs, step, whole: !filter.topic })),
+    loaded(outline, (data) => h(Timeline, { outline: data, events, timeMs, whole: !filter.topic })),
   );
 }
 
@@ -113,7 +124,13 @@ function Travel({ filter }) {
     const timer = setTimeout(() => listed || setAnchor(chosen), REST_MS);
     return () => clearTimeout(timer);
   }, [chosen, listed]);
-  if (state.error?.status === 403) {
+  // The address keeps the moment itself, so that a link with "-10m" means the same tomorrow.
+  useEffect(() => {
+    if (at && !/^\d+$|Z$/.test(at) && state.data && !state.busy) {
+      adjust({ at: new Date(state.data.timeMs).toISOString() });
+    }
+  }, [state.data]);
+  if (!state.data && [403, 503].includes(state.error?.status)) {
     return h(Card, null, h(Failed, state));
   }
   return [

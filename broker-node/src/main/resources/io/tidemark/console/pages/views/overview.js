@@ -4,43 +4,53 @@ import { h } from "../parts/dom.js";
 import { Card, Command, Figures, Notice, Title, loaded } from "../parts/frame.js";
 import { Problems } from "../parts/health.js";
 import { link } from "../parts/route.js";
-import { count, duration, number, rate } from "../parts/words.js";
+import { UNKNOWN, count, number, rate } from "../parts/words.js";
 import { BrokerCard } from "./brokers.js";
-import { GroupTable, groupLink } from "./groups.js";
+import { GroupTable, groupLink, lagTime } from "./groups.js";
 
-function oldestUnread(group) {
-  if (!group?.lag || group.lag.records === 0) {
+function oldestUnread(group, complete) {
+  if (!complete) {
+    return ["unknown", h("a", { href: link(["groups"]) }, "some groups are missing")];
+  }
+  if (group && !group.lag) {
+    return [UNKNOWN, "no offsets to show"];
+  }
+  if (!group || group.lag.records === 0) {
     return ["none", group ? "no group is behind" : "no groups yet"];
   }
-  return [group.lag.seconds == null ? "unknown" : duration(group.lag.seconds), groupLink(group)];
+  return [lagTime(group), groupLink(group)];
 }
 
 export function Overview() {
   const result = useApi(["cluster"]);
   return [
     h(Title, { name: "Overview" }),
-    loaded(result, ({ problems, warnings, partitions, traffic, topics, readyBrokers, furthestBehind, operator }) => [
-      problems.length === 0 &&
-        h(
-          Notice,
-          { tone: "good" },
-          h("strong", null, operator ? "The cluster is healthy. " : "Your topics are healthy. "),
-          `${count(readyBrokers, "broker")} in service, and `,
-          topics ? "all replicas in sync." : ["no topics yet. ", h("a", { href: link(["topics"]) }, "Create one")],
-        ),
-      h(Problems, { lines: [...problems, ...warnings], linked: true }),
-      h(Figures, {
-        items: [
-          ["Partitions", number(partitions.all), h("a", { href: link(["topics"]) }, `in ${count(topics, "topic")}`)],
-          ["Written", rate(traffic.in), "by producers"],
-          ["Read", rate(traffic.out), "by consumers"],
-          ["Oldest unread record", ...oldestUnread(furthestBehind)],
-        ],
-      }),
-      operator
-        ? [h(TrafficCharts, { path: ["charts"] }), h(BrokerCard)]
-        : h(Card, { title: "Your groups" }, h(GroupTable)),
-    ]),
+    loaded(
+      result,
+      ({ problems, warnings, partitions, traffic, topics, readyBrokers, furthestBehind, allGroupsKnown, operator }) => [
+        problems.length === 0 &&
+          !result.error &&
+          h(
+            Notice,
+            { tone: "good" },
+            h("strong", null, operator ? "The cluster is healthy. " : "Your topics are healthy. "),
+            `${count(readyBrokers, "broker")} in service, and `,
+            topics ? "all replicas in sync." : ["no topics yet. ", h("a", { href: link(["topics"]) }, "Create one")],
+          ),
+        h(Problems, { lines: [...problems, ...warnings], linked: true }),
+        h(Figures, {
+          items: [
+            ["Partitions", number(partitions.all), h("a", { href: link(["topics"]) }, `in ${count(topics, "topic")}`)],
+            ["Written", rate(traffic.in), "by producers"],
+            ["Read", rate(traffic.out), "by consumers"],
+            ["Oldest unread record", ...oldestUnread(furthestBehind, allGroupsKnown)],
+          ],
+        }),
+        operator
+          ? [h(TrafficCharts, { path: ["charts"] }), h(BrokerCard)]
+          : h(Card, { title: "Your groups" }, h(GroupTable)),
+      ],
+    ),
     h(Command, { text: "cluster health" }),
   ];
 }

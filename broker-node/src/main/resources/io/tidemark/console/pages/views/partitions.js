@@ -5,7 +5,7 @@ import { Card, Command, Figures, Filter, Notice, Title, loaded } from "../parts/
 import { RoleLegend, health, partitionLink, replicas } from "../parts/health.js";
 import { go, link } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
-import { bytes, count, number, quoted, rate } from "../parts/words.js";
+import { bytes, count, named, number, quoted, rate } from "../parts/words.js";
 import { Events, useEvents } from "./events.js";
 
 const leader = (placement) => (placement.leader == null ? "none" : `broker ${placement.leader}`);
@@ -35,7 +35,7 @@ export function Partitions({ topic, row }) {
       loaded(useApi(["topics", topic, "partitions"], paging()), (page) => h(Table, { page, columns })),
     ),
     h(TrafficCharts, { path: ["topics", topic, "charts"] }),
-    h(Command, { text: `topic describe ${quoted(topic)}` }),
+    h(Command, { text: `topic describe ${named(topic)}` }),
   ];
 }
 
@@ -75,7 +75,17 @@ export function Partition({ topic, partition }) {
         h(
           Card,
           { title: "The replicas now" },
-          brokers.map(({ text }) => h("pre.report", null, text.trimEnd())),
+          brokers.map(({ text, role }) => {
+            const [headline, ...lines] = text.trimEnd().split("\n");
+            return lines.length === 0
+              ? h("p.report.muted", null, headline)
+              : h(
+                  "details.report",
+                  { open: role === "leader" },
+                  h("summary", null, headline),
+                  lines.map((line) => h("p.muted", null, line)),
+                );
+          }),
         ),
       ),
     ]),

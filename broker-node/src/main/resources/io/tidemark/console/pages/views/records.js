@@ -21,24 +21,29 @@ function useSearch(topic, search, follow) {
     const turn = (own.turn = {});
     clearTimeout(own.timer);
     try {
-      for (let found = 0, goesOn = true; goesOn;) {
+      for (let found = 0, goesOn = true, problems = []; goesOn;) {
         const page = await get(["topics", topic, "records"], { ...search, cursor: own.state.cursor });
         if (own.turn !== turn) {
           return;
         }
         const { records, scanned } = own.state;
         found += page.records.length;
-        goesOn = page.left > 0 && (newest || found < PAGE);
+        goesOn = (page.left > 0 || page.pauseMs > 0) && (newest || found < PAGE);
         publish({
           ...page,
           records: newest
             ? [...page.records, ...records].sort((a, b) => b.timestampMs - a.timestampMs).slice(0, PAGE)
             : [...records, ...page.records].slice(-MOST_KEPT),
-          problems: [...new Set([...own.state.problems, ...page.problems])].slice(-5),
+          problems: [...new Set([...problems, ...page.problems])].slice(-5),
           scanned: scanned + page.scanned,
           error: null,
           busy: goesOn,
         });
+        if (page.pauseMs > 0) {
+          await new Promise((done) => setTimeout(done, page.pauseMs));
+        } else {
+          problems = own.state.problems;
+        }
       }
     } catch (error) {
       publish({ error, busy: false });
@@ -79,10 +84,11 @@ function Results({ topic, search, follow, filtered }) {
   if (!cursor) {
     return error ? h(Failed, { error, retry: more }) : h(Loading);
   }
+  const rest = left > 0 ? `up to ${number(left)} left` : problems.length ? "but not all partitions" : "up to the end";
   const progress =
     search.from === "newest" && !filtered
       ? `The newest ${count(records.length, "record")}`
-      : `${count(scanned, "record")} read, ${left > 0 ? `up to ${number(left)} left` : "up to the end"}`;
+      : `${search.from === "newest" ? "Only the newest " : ""}${count(scanned, "record")} read, ${rest}`;
   return [
     [...problems, error?.message].filter(Boolean).map((text) => h(Notice, null, text)),
     records.length > 0 &&
@@ -99,17 +105,25 @@ function Results({ topic, search, follow, filtered }) {
         ? h(Loading)
         : h(
             Empty,
-            { title: filtered ? "No record matches" : "No records here" },
+            {
+              title: problems.length
+                ? "Not all partitions could be read"
+                : filtered
+                  ? "No record matches"
+                  : "No records here",
+            },
             search.key
               ? "“Key” must equal the whole key; “Contains” finds a part of it."
               : "“Follow” shows new records as they arrive.",
           )),
-    (scanned > 0 || left > 0) &&
+    (scanned > 0 || left > 0 || problems.length > 0) &&
       h(
         "div.pager",
         null,
         h("span", { role: "status" }, progress),
-        busy ? h("button", { onClick: stop }, "Stop") : left > 0 && h("button", { onClick: more }, "More"),
+        busy
+          ? h("button", { onClick: stop }, "Stop")
+          : (left > 0 || problems.length > 0) && h("button", { onClick: more }, "More"),
       ),
   ];
 }
@@ -121,7 +135,8 @@ function command(topic, { from, partition, key, contains, header }, follow) {
     partition && `-p ${quoted(partition)}`,
     !follow && "--until end",
     "--json",
-    ...[key, contains, header?.split("=").at(-1)].map((text) => text && `| grep -F -- ${quoted(text)}`),
+    key && `| jq -c --arg key ${quoted(key)} 'select(.key == $key)'`,
+    ...[contains, header?.split("=").at(-1)].map((text) => text && `| grep -F -- ${quoted(text)}`),
   ]
     .filter(Boolean)
     .join(" ");

@@ -9,21 +9,42 @@ const DESTRUCTIVE = ["retention.ms", "retention.bytes", "cleanup.policy"];
 
 function shownValue({ name, value, secret }) {
   const amount = Number(value);
+  const endless = amount > 9e18 || (amount === -1 && name.startsWith("retention."));
   const readable =
     amount >= 1000 &&
     amount < 1e15 &&
     (name.endsWith(".ms") ? duration(amount / 1000) : name.endsWith(".bytes") && bytes(amount));
-  return [h("code", null, secret ? "(hidden)" : value || UNKNOWN), readable && h("small", null, readable)];
+  return [
+    h("code", null, secret ? "(hidden)" : value || UNKNOWN),
+    (readable || endless) && h("small", null, readable || "no limit"),
+  ];
+}
+
+/** Turns a time such as 7d into milliseconds, and leaves any other value as it is. */
+function stored(name, text) {
+  const [, amount, unit] = (name.endsWith(".ms") && /^(\d{1,8}) ?(s|min|h|d)$/.exec(text)) || [];
+  return amount ? String(amount * { s: 1000, min: 60000, h: 3600000, d: 86400000 }[unit]) : text;
 }
 
 function Edit({ path, topic, setting }) {
   const destructive = DESTRUCTIVE.includes(setting.name);
   const act = async ({ value, reset, confirm }) =>
-    (await change("POST", path, { name: setting.name, value: reset ? null : value.trim(), confirm })).message;
+    (
+      await change("POST", path, {
+        name: setting.name,
+        value: reset ? null : stored(setting.name, value.trim()),
+        confirm,
+      })
+    ).message;
   return h(
     Action,
     { label: "Edit", kind: "quiet", title: setting.name, verb: "Save", confirm: destructive ? topic : null, act },
-    h(Field, { label: "Value", name: "value", defaultValue: setting.value, hint: setting.about }),
+    h(Field, {
+      label: setting.name.endsWith(".ms") ? "Milliseconds, or a time such as 30min, 12h or 7d" : "Value",
+      name: "value",
+      defaultValue: setting.value,
+      hint: setting.about,
+    }),
     setting.source === "topic" &&
       h("label.check", null, h("input", { type: "checkbox", name: "reset" }), "Use the cluster's default instead"),
     destructive && h(Notice, null, "A change of this setting can delete records at once."),

@@ -18,7 +18,7 @@ const lanesOf = (turns) =>
     .sort(([a], [b]) => a - b);
 
 /** The slider, over the changes of partitions and a lane for each broker. `timeMs` is null for the present. */
-export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read }, events, timeMs, step, whole }) {
+export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read }, events, timeMs, whole }) {
   const shareOf = (ms) => Math.max(0, Math.min(1, (ms - fromMs) / (toMs - fromMs)));
   const percent = (share) => `${100 * share}%`;
   const lanes = lanesOf(turns);
@@ -39,14 +39,6 @@ export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read 
           ? null
           : new Date(near?.timeMs ?? fromMs + wanted * (toMs - fromMs)).toISOString(),
     });
-  }
-
-  function onKeyDown(event) {
-    const direction = { ArrowLeft: "back", ArrowRight: "forward" }[event.key];
-    if (direction) {
-      event.preventDefault();
-      step(direction);
-    }
   }
 
   const stretch = (turn, i, own) =>
@@ -87,7 +79,7 @@ export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read 
         max: STEPS,
         value: Math.round(share * STEPS),
         onInput,
-        onKeyDown,
+
         "aria-label": "Moment; the arrow keys step from event to event",
         "aria-valuetext": exactTime(timeMs ?? nowMs),
       }),

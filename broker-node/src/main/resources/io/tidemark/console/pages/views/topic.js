@@ -4,7 +4,7 @@ import { h } from "../parts/dom.js";
 import { Card, Command, Failed, Field, Tabs, Title } from "../parts/frame.js";
 import { healthOfMany } from "../parts/health.js";
 import { go } from "../parts/route.js";
-import { count, quoted } from "../parts/words.js";
+import { count, named } from "../parts/words.js";
 import { GroupTable } from "./groups.js";
 import { History } from "./history.js";
 import { Partition, Partitions } from "./partitions.js";
@@ -17,9 +17,9 @@ const TABS = new Map([
   ["groups", ({ topic }) => [h(Card, null, h(GroupTable, { topic })), h(Command, { text: "group lag" })]],
   [
     "settings",
-    ({ topic }) => [
-      h(Settings, { path: ["topics", topic, "settings"], topic }),
-      h(Command, { text: `topic config ${quoted(topic)}` }),
+    ({ topic, mayConfigure }) => [
+      h(Settings, { path: ["topics", topic, "settings"], topic: mayConfigure && topic }),
+      h(Command, { text: `topic config ${named(topic)}` }),
     ],
   ],
   ["history", History],
@@ -51,6 +51,7 @@ function WriteRecord({ topic }) {
         min: 0,
         max: 1000000,
         placeholder: "by the key",
+        hint: "The key chooses as in Java clients; librdkafka's default differs.",
       }),
     ),
     h(Field, { label: "Value", name: "value", tag: "textarea", rows: 5 }),
@@ -74,12 +75,13 @@ function DeleteTopic({ row }) {
       null,
       `This deletes ${count(row.partitions.all, "partition")} with all records, and the offsets of groups in them.`,
     ),
+    h(Command, { text: `topic delete ${named(row.name)}` }),
   );
 }
 
 function Tabbed({ name, tab = "partitions" }) {
   const result = useApi(["topics", name]);
-  const row = result.data;
+  const { topic: row, mayWrite, mayDelete, mayConfigure } = result.data ?? {};
   const tabs = ["Partitions", "Records", "Groups", "Settings", "History"].map((label) => [
     label,
     ["topics", name, label.toLowerCase()],
@@ -88,13 +90,14 @@ function Tabbed({ name, tab = "partitions" }) {
     h(
       Title,
       { name, parents: [["Topics", ["topics"]]], badges: row && healthOfMany(row.partitions) },
-      row && [h(WriteRecord, { topic: name }), h(DeleteTopic, { row })],
+      mayWrite && h(WriteRecord, { topic: name }),
+      mayDelete && h(DeleteTopic, { row }),
     ),
     h(Tabs, { label: "Views of the topic", tabs, chosen: tab }),
     // A deleted topic still has its history.
     result.error && !row && tab !== "history"
       ? h(Failed, result)
-      : h(TABS.get(tab) ?? Partitions, { topic: name, row }),
+      : h(TABS.get(tab) ?? Partitions, { topic: name, row, mayConfigure }),
   ];
 }
 

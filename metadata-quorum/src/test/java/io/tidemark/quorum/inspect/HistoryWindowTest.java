@@ -1,0 +1,158 @@
+package io.tidemark.quorum.inspect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.fuzz.TestSeed;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.quorum.files.DirectorySource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Compares the window with the states that a log had when it was written. The log has keyframes and void entries. */
+@Tag("core")
+class HistoryWindowTest {
+    private static final int SEGMENTS = 4;
+    private static final int ENTRIES = 1_300;
+    private static final long BYTES = 450_000;
+
+    private final NavigableMap<Long, ClusterImage> states = new TreeMap<>();
+    private final NavigableSet<Long> fences = new TreeSet<>();
+    private final Random random = new Random(TestSeed.of("HistoryWindowTest"));
+
+    @TempDir
+    private Path directory;
+
+    private record Only(String name) implements Sight {
+        @Override
+        public boolean topic(String topic) {
+            return topic.equals(name);
+        }
+
+        @Override
+        public boolean settings(ConfigResource resource) {
+            return false;
+        }
+    }
+
+    /** @param missing the segment that the controller does not have */
+    private DirectorySource write(int missing) throws IOException {
+        try (FixtureLog log = new FixtureLog(directory)) {
+            log.bootstrap();
+            IntStream.rangeClosed(1, 4).forEach(log::start);
+            log.createTopic("salaries", List.of(List.of(1, 2, 3)));
+            for (int segment = 0; segment < SEGMENTS; segment++) {
+                long first = log.last() + 1;
+                for (int i = 0; i < ENTRIES; i++) {
+                    append(log.later(10), i);
+                    states.put(log.last(), log.image());
+                }
+                Path file = log.roll();
+                log.snapshot();
+                if (segment == missing) {
+                    Files.delete(file);
+                    states.subMap(first, log.last()).replaceAll((index, state) -> null);
+                    fences.tailSet(first).clear();
+                }
+            }
+            log.committed();
+        }
+        return new DirectorySource(directory, finding -> {});
+    }
+
+    private void append(FixtureLog log, int i) {
+        switch (i % 100) {
+            case 0 -> {
+                log.fence("trouble with salaries-0", 4);
+                fences.add(log.last());
+            }
+            case 50 -> log.unfence(4);
+            case 60 ->
+                log.append(new MetadataEntry(
+                        1,
+                        0,
+                        new MetadataEntry.Cause("FenceBrokers", -1, -1, "", "void"),
+                        List.of(new MetadataRecord.BrokerFenced(4, log.ref(4).brokerEpoch())),
+                        new QuorumReply.Refused(ErrorCode.NONE, "")));
+            case 70 -> log.committed();
+            default -> log.alterIsr("salaries", 0, i % 2 == 0 ? List.of(1, 2) : List.of(1, 2, 3), "lag");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 2})
+    void anyOrderOfJumpsFindsTheTrueStatesWithinTheMemory(int missing) throws IOException {
+        try (DirectorySource source = write(missing)) {
+            HistoryWindow window = new HistoryWindow(source, BYTES);
+            for (int i = 0; i < 40; i++) {
+                long index = i % 4 == 0
+                        ? source.keyframes().get(random.nextInt(SEGMENTS - 1)).index() + random.nextInt(-1, 2)
+                        : random.nextLong(states.firstKey(), states.lastKey());
+                ClusterImage expected = states.get(index);
+                if (expected == null) {
+                    assertThat(window.at(index)).isNull();
+                    if (missing > 0) {
+                        assertThat(window.at(window.indexAt(FixtureLog.NOON + 10 * (index - states.firstKey() + 1))))
+                                .isNull();
+                    }
+                } else {
+                    long asked = random.nextBoolean() ? index : window.indexAt(expected.timestampMs());
+                    assertThat(window.at(asked))
+                            .as("%d as %d", index, asked)
+                            .extracting(ClusterImage::digest)
+                            .isEqualTo(expected.digest());
+                }
+                assertThat(window.bytes()).isLessThanOrEqualTo(BYTES);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, true", "0, false", "2, true", "2, false"})
+    void searchAndOutlineFindEachFenceOnceAndNoHiddenTopic(int missing, boolean forward) throws IOException {
+        try (DirectorySource source = write(missing)) {
+            HistoryWindow window = new HistoryWindow(source, BYTES);
+            List<HistoryEvent> events = new ArrayList<>();
+            for (Long next = forward ? 0 : Long.MAX_VALUE; next != null; ) {
+                EventSearch.Found found =
+                        new EventSearch(new Only("orders"), null, -1).from(window, next, forward, 7, () -> false);
+                events.addAll(found.events());
+                next = found.next();
+            }
+            assertThat(events)
+                    .filteredOn(event -> event.tone().equals("bad"))
+                    .map(HistoryEvent::index)
+                    .containsExactlyElementsOf(forward ? fences : fences.descendingSet());
+            assertThat(events.toString())
+                    .contains("trouble with another partition")
+                    .doesNotContain("salaries");
+
+            HistoryOutline outline = new HistoryOutline();
+            for (double read = 0; read < 1; ) {
+                read = outline.advance(source, window, () -> random.nextInt(1_000) > 0);
+            }
+            assertThat(outline.turns(0, Long.MAX_VALUE))
+                    .filteredOn(turn -> turn.state().equals("fenced"))
+                    .map(HistoryOutline.Turn::index)
+                    .containsExactlyElementsOf(fences);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.tidemark.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Splitter;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("core")
+class ConsoleConfigTest {
+    private static BrokerConfig read(String listeners, String more) {
+        Map<String, String> keys = new HashMap<>(Map.of(
+                "node.id",
+                "1",
+                "process.roles",
+                "broker",
+                "log.dirs",
+                "/d",
+                "controller.quorum.voters",
+                "2@127.0.0.1:1",
+                "listeners",
+                listeners,
+                "inter.broker.listener.name",
+                listeners.split(":")[0]));
+        if (more != null) {
+            keys.putAll(Splitter.on(' ').withKeyValueSeparator('=').split(more));
+        }
+        return BrokerConfig.from(new ConfigReader("test", keys));
+    }
+
+    /** The first listener is that of the brokers. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PLAINTEXT://10.0.0.1:9092                    |                            | 127.0.0.1:13092 | false
+            SSL://10.0.0.1:1                             |                            | 127.0.0.1:4001  | false
+            SSL://10.0.0.1:1                             | ssl.client.auth=requested  | 127.0.0.1:4001  | false
+            SSL://10.0.0.1:1                             | ssl.client.auth=required   | 10.0.0.1:4001   | false
+            SASL_PLAINTEXT://10.0.0.1:1                  |                            | 127.0.0.1:4001  | false
+            SASL_SSL://10.0.0.1:1,PLAINTEXT://10.0.0.1:2 |                            | 10.0.0.1:4001   | false
+            SASL_SSL://10.0.0.1:1,PLAINTEXT://10.0.0.1:2 | console.listener=plaintext | 127.0.0.1:4002  | false
+            SSL://10.0.0.1:1,PLAINTEXT://10.0.0.1:2      | ssl.client.auth=required   | 127.0.0.1:4002  | false
+            PLAINTEXT://10.0.0.1:62000                   |                            | 127.0.0.1:-1    | false
+            PLAINTEXT://10.0.0.1:1                       | console.host=0.0.0.0       | 0.0.0.0:4001    | true
+            """)
+    void listensOnLoopbackUnlessItHasTlsAndALogin(String listeners, String more, String address, boolean warns) {
+        BrokerConfig config = read(listeners, more);
+        assertThat(config.console().host() + ":" + config.console().port()).isEqualTo(address);
+        assertThat(OpenPorts.warning(config).orElse("").contains("the console")).isEqualTo(warns);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "console.listener=SSL",
+                "console.port=70000",
+                "console.allowed.hosts=*",
+                "console.allowed.hosts=a:1"
+            })
+    void wrongValueIsNamed(String setting) {
+        assertThatThrownBy(() -> read("PLAINTEXT://10.0.0.1:1", setting)).hasMessageContaining(setting.split("=")[0]);
+    }
+}
