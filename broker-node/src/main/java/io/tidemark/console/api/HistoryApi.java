@@ -24,7 +24,7 @@ record HistoryApi(Past past) {
     /** A search ends after this time, so that a step of the slider does not wait behind it. */
     private static final long SEARCH_MS = 60;
 
-    private static final long OUTLINE_MS = 150;
+    private static final long OUTLINE_MS = 100;
     private static final long CLOCKS_APART_MS = 60_000;
     private static final int PARTS = 120;
     private static final long LATEST_MS = Long.MAX_VALUE / 2;
@@ -54,7 +54,10 @@ record HistoryApi(Past past) {
         user.needOnCluster(AclOperation.DESCRIBE);
         return past.use(reading -> {
             HistoryOutline outline = reading.outline();
-            double read = outline.advance(reading.source(), reading.window(), within(OUTLINE_MS));
+            double read = outline.advance(
+                    reading.source(),
+                    reading.window(),
+                    within(past.sliderMoves() && outline.isFarFrom(reading.source()) ? 0 : OUTLINE_MS));
             long nowMs = Math.max(System.currentTimeMillis(), user.image().timestampMs());
             long toMs = Math.max(outline.beginsMs() + 1, Math.min(nowMs, request.number("to", nowMs, LATEST_MS)));
             long fromMs =

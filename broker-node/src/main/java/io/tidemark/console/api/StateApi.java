@@ -75,6 +75,9 @@ record StateApi(Past past) {
                     : Stream.ofNullable(image.topic(search.topic())).toList();
             Absences absences = reading.outline().absences(image, request.zone());
             Diagnosis diagnosis = new Diagnosis(image, absences, topics);
+            if (request.text("at", null) != null) {
+                past.sliderMoved();
+            }
             return new State(
                     index,
                     timeMs.orElse(image.timestampMs()),

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Finds out which controller is active, for all users. Thread-safe. */
 public final class ControllerWatch {
-    private static final long FRESH_MS = 1_500;
+    private static final long FRESH_MS = 3_000;
     private static final long PATIENCE_MS = 1_500;
 
     /** The active controller hears from a live follower several times a second. */

@@ -3,7 +3,10 @@ package io.tidemark.console.cluster;
 import io.tidemark.broker.controllers.link.LinkSettings;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.console.http.Refusal;
+import io.tidemark.model.MonoTime;
 import io.tidemark.model.codec.QueryCodec;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.MonoClock;
 import io.tidemark.quorum.inspect.HistoryOutline;
 import io.tidemark.quorum.inspect.HistoryWindow;
 import io.tidemark.quorum.ratis.ControllerClient;
@@ -15,6 +18,7 @@ import org.apache.kafka.common.utils.Utils;
 /** Reads the metadata history from any controller that answers, and keeps a part of it. Blocks. Not thread-safe. */
 public final class Past implements AutoCloseable {
     private static final long CACHE_BYTES = 40 << 20;
+    private static final long REST_MS = 400;
     private static final long TIMEOUT_MS = 5_000;
 
     /** The history of one controller. Others may have other gaps, so nothing is carried over to them. */
@@ -27,11 +31,14 @@ public final class Past implements AutoCloseable {
 
     private final Backend backend;
     private Reading reading;
+    private ClusterImage wanted = ClusterImage.EMPTY;
 
     /** True if the last use has found the controller behind this broker. */
     private boolean behind;
 
     private boolean used;
+
+    private MonoTime movesUntil = MonoClock.SYSTEM.now();
 
     public Past(Backend backend) {
         this.backend = backend;
@@ -69,15 +76,27 @@ public final class Past implements AutoCloseable {
     }
 
     private void catchUp() throws IOException {
-        long wanted = backend.image().get().index();
+        ClusterImage now = backend.image().get();
+        // An idle cluster appends empty entries, for which the controller need not read its files.
+        wanted = now.hasValuesOf(wanted) ? wanted : now;
         long had = reading.source().committed();
-        if (had < wanted) {
+        if (had < wanted.index()) {
             reading.source().refresh();
             if (behind && reading.source().committed() == had) {
                 throw new IOException(reading.source().name() + " has fallen behind");
             }
         }
-        behind = reading.source().committed() < wanted;
+        behind = reading.source().committed() < wanted.index();
+    }
+
+    /** Called after a user has gone to a moment of the past. */
+    public void sliderMoved() {
+        movesUntil = MonoClock.SYSTEM.now().plus(REST_MS);
+    }
+
+    /** True while a further step is likely, which should not wait behind other reading. */
+    public boolean sliderMoves() {
+        return movesUntil.compareTo(MonoClock.SYSTEM.now()) > 0;
     }
 
     /** Closes unless the history was used since the last call. */

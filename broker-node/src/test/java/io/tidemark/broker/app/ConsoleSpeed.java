@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.node.ProcessStart;
 import java.io.IOException;
@@ -105,12 +106,18 @@ final class ConsoleSpeed {
                 Map.of("bootstrap.servers", bootstrap, "linger.ms", 0),
                 new ByteArraySerializer(),
                 new ByteArraySerializer())) {
-            for (int consoles : List.of(10, 10, 0, 10, 0, 10, 0, 10, 0, 10)) {
+            // These are the calls of about half an hour, after which the JVMs have compiled their code.
+            IntStream.range(0, 2_000).forEach(i -> Iterables.concat(POLLS).forEach(path -> poll(console, path)));
+            write(producer);
+            write(producer);
+            for (int consoles : List.of(0, 10, 10, 0, 0, 10, 10, 0)) {
                 ScheduledExecutorService browsers = Executors.newScheduledThreadPool(2);
                 for (int i = 0; i < consoles; i++) {
-                    List<String> paths = POLLS.get(i % POLLS.size());
-                    browsers.scheduleWithFixedDelay(
-                            () -> paths.forEach(path -> poll(console, path)), 200L * i, 2_000, TimeUnit.MILLISECONDS);
+                    for (String path : Iterables.concat(POLLS.get(i % POLLS.size()), List.of("cluster/status"))) {
+                        long pauseMs = path.matches(".*(charts|status)") ? 5_000 : 2_000;
+                        browsers.scheduleWithFixedDelay(
+                                () -> poll(console, path), 200L * i, pauseMs, TimeUnit.MILLISECONDS);
+                    }
                 }
                 long[] micros = write(producer);
                 browsers.shutdown();

@@ -169,7 +169,9 @@ class LagDrillTest {
         try (KafkaProducer<String, String> producer = cluster.producer(Map.of("transactional.id", "t"))) {
             producer.initTransactions();
             producer.beginTransaction();
-            producer.send(new ProducerRecord<>("single", "v")).get();
+            for (int batch = 0; batch < 10; batch++) {
+                producer.send(new ProducerRecord<>("single", "v")).get();
+            }
             console.await(
                     "groups/billing",
                     group -> assertThat(group.findValuesAsText("heldBy"))
@@ -182,13 +184,13 @@ class LagDrillTest {
 
         cluster.fill("single", 0, 10);
         cluster.admin
-                .deleteRecords(Map.of(new TopicPartition("single", 0), RecordsToDelete.beforeOffset(5)))
+                .deleteRecords(Map.of(new TopicPartition("single", 0), RecordsToDelete.beforeOffset(14)))
                 .all()
                 .get();
         console.await(
                 "groups/billing",
                 group -> assertThat(group.at("/group/lag/lost").asInt())
-                        .as("without the aborted record and its marker")
+                        .as("without the aborted records and their marker")
                         .isEqualTo(3));
         String lag = "kafka_consumergroup_lag{consumergroup=\"billing\",topic=\"single\",partition=\"0\"}";
         assertThat(metrics()).containsEntry(lag, 7.0).containsEntry(lag.replace("_lag", "_current_offset"), 0.0);

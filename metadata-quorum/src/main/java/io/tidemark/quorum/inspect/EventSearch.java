@@ -40,7 +40,7 @@ public record EventSearch(Sight sight, String topic, int partition) {
                 next = window.across(next, forward);
                 continue;
             }
-            List<Timeline.Step> steps = window.steps(stretch);
+            List<Timeline.Step> steps = stretch.hasRecords() ? window.steps(stretch) : List.of();
             TopicNames names = new TopicNames();
             names.learn(stretch.before);
             steps.forEach(step -> names.learn(step.entry()));

@@ -32,6 +32,9 @@ public final class HistoryOutline {
     private static final int MOST_BUCKETS = 10_000;
     private static final int MOST_TURNS = 5_000;
 
+    /** A slow controller must not use up the time of a call before its entries are read. */
+    private static final int LEAST_ENTRIES = 2_000;
+
     /** @param state the broker's state from this entry on, as {@link Diagnosis#state} names it */
     public record Turn(long index, long timeMs, int broker, String state) {}
 
@@ -62,7 +65,7 @@ public final class HistoryOutline {
                 adopt(first, oldest);
             }
         }
-        if (next <= source.committed()) {
+        if (next <= source.committed() && (firstMs == 0 || goOn.getAsBoolean())) {
             source.read(next, Long.MAX_VALUE, raw -> {
                 if (raw.index() != next) {
                     adopt(raw.index() - 1, window.at(raw.index() - 1));
@@ -71,7 +74,7 @@ public final class HistoryOutline {
                     meet(raw.index(), RecordCodec.decode(raw.data()));
                 }
                 next = raw.index() + 1;
-                return goOn.getAsBoolean();
+                return next % LEAST_ENTRIES != 0 || goOn.getAsBoolean();
             });
         }
         return next > source.committed() ? 1 : (double) (next - first - 1) / (source.committed() - first);
@@ -136,6 +139,11 @@ public final class HistoryOutline {
                 turns.removeFirst();
             }
         }
+    }
+
+    /** True if more than a moment's reading is left. */
+    public boolean isFarFrom(MetadataSource source) throws IOException {
+        return source.committed() - next > LEAST_ENTRIES;
     }
 
     /** The time at which the history begins; 0 while it is unknown. */

@@ -59,6 +59,11 @@ public final class HistoryWindow {
             last = raw.index();
         }
 
+        /** False in an idle cluster, whose entries only mark the time. */
+        boolean hasRecords() {
+            return records > 0;
+        }
+
         private boolean full() {
             return entries.size() >= STRETCH_ENTRIES || records >= STRETCH_RECORDS;
         }

@@ -147,7 +147,7 @@ class HistoryWindowTest {
 
             HistoryOutline outline = new HistoryOutline();
             for (double read = 0; read < 1; ) {
-                read = outline.advance(source, window, () -> random.nextInt(1_000) > 0);
+                read = outline.advance(source, window, () -> random.nextBoolean());
             }
             assertThat(outline.turns(0, Long.MAX_VALUE))
                     .filteredOn(turn -> turn.state().equals("fenced"))

@@ -64,7 +64,9 @@ final class LogSpeed {
                     }
                 }
             }
-            // So that one controller can run on this log.
+            // One controller can run from here on, with the rest as its history.
+            log.roll();
+            log.snapshot();
             log.members(FixtureLog.CONTROLLER);
             log.committed();
         }

@@ -135,6 +135,16 @@ public final class ClusterImage {
                 0);
     }
 
+    /** True if no broker, topic, setting, level or right has changed since that earlier image, not even back and forth. */
+    public boolean hasValuesOf(ClusterImage earlier) {
+        return brokers == earlier.brokers
+                && topics == earlier.topics
+                && configs == earlier.configs
+                && access == earlier.access
+                && level == earlier.level
+                && featureLevels == earlier.featureLevels;
+    }
+
     /** True if the entry takes effect on this image (chain rule). */
     public boolean chains(MetadataEntry entry) {
         return entry.basedOn() == tip;

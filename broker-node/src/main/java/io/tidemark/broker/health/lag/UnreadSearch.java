@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Finds the first unread record of one partition, on its leader's loop. Headers are read on the reader pool. */
+/** Finds the first unread record of one partition, on its leader's loop. Only the reader pool waits for the disk. */
 final class UnreadSearch implements ReadSink {
     /** A marker or one aborted batch is usual, so the first reads take one batch each. */
     private static final int SHORT_READS = 3;
@@ -104,7 +104,12 @@ final class UnreadSearch implements ReadSink {
             then.accept(null);
             return;
         }
-        loop.ports().readers().execute(() -> loop.post(scan(slice, new AbortedInSlice(aborted))));
+        if (reads <= SHORT_READS) {
+            // The read has just had this one header in memory, on the reader pool if it was cold.
+            scan(slice, new AbortedInSlice(aborted)).run();
+        } else {
+            loop.ports().readers().execute(() -> loop.post(scan(slice, new AbortedInSlice(aborted))));
+        }
     }
 
     /** Returns the next step. */

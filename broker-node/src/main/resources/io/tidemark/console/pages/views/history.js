@@ -55,7 +55,7 @@ function useSteps(filter, state) {
 
 function Slider({ filter, state, events }) {
   const { at, span, to } = route().query;
-  const outline = useApi(["history", "outline"], { span, to }, ({ read }) => (read < 1 ? 50 : POLL_MS));
+  const outline = useApi(["history", "outline"], { span, to }, ({ read }) => (read < 1 ? 100 : POLL_MS));
   const step = useSteps(filter, state.data);
   useEffect(() => {
     function onKey(event) {
@@ -76,7 +76,7 @@ function Slider({ filter, state, events }) {
     if (span && (outside || (at == null && to))) {
       zoom(span);
     }
-  }, [timeMs]);
+  }, [timeMs, Boolean(outline.data)]);
   return h(
     "section.card.slider",
     null,
@@ -115,15 +115,21 @@ function Slider({ filter, state, events }) {
 function Travel({ filter }) {
   const { at } = route().query;
   const state = useApi(["state"], { ...paging(), ...filter, at }, () => (at == null ? POLL_MS : null));
-  const chosen = state.data?.event?.index;
+  const index = state.data?.index;
   const [anchor, setAnchor] = useState(at);
-  const found = useEvents(filter, anchor, at == null && chosen);
+  const found = useEvents(filter, anchor, at == null && index);
   const events = found.data?.events ?? [];
-  const listed = chosen == null || !found.data || events.some((event) => event.index === chosen);
+  // The state names only an event that lies shortly before it. The list knows earlier ones, if it reaches this moment.
+  const reaches = found.data?.forward == null || index < found.data.forward;
+  const earlier = reaches ? events.find((one) => one.index <= index) : undefined;
+  const event = state.data?.event ?? earlier;
+  const chosen = event?.index;
+  const listed =
+    index == null || !found.data || (reaches && (earlier ? earlier.index === chosen : found.data.back == null));
   useEffect(() => {
-    const timer = setTimeout(() => listed || setAnchor(chosen), REST_MS);
+    const timer = setTimeout(() => listed || setAnchor(index), REST_MS);
     return () => clearTimeout(timer);
-  }, [chosen, listed]);
+  }, [index, listed]);
   // The address keeps the moment itself, so that a link with "-10m" means the same tomorrow.
   useEffect(() => {
     if (at && !/^\d+$|Z$/.test(at) && state.data && !state.busy) {
@@ -141,12 +147,12 @@ function Travel({ filter }) {
       h(
         "div.stack",
         { "aria-busy": state.busy },
-        loaded(state, (data) => h(Moment, { state: data })),
+        loaded(state, (data) => h(Moment, { state: { ...data, event } })),
       ),
       h(
         Card,
         { title: "Events" },
-        h(Events, { found, chosen, choose: (event) => adjust({ at: event.index, offset: null }) }),
+        h(Events, { found, chosen, choose: (one) => adjust({ at: one.index, offset: null }) }),
       ),
     ),
     h(Command, {

@@ -100,7 +100,7 @@ export function Moment({ state }) {
             ? `Last event · ${exactTime(event.timeMs)} · entry ${event.index}`
             : `Entry ${Math.max(0, state.index)}`,
         ),
-        h("p", null, event?.cause ?? "No event lies shortly before this moment."),
+        h("p", null, event?.cause ?? "No earlier event is known."),
       ),
       counts.all > 0 && h(ReplicaMap, { state }),
     ),

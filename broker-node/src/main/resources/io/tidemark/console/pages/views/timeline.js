@@ -1,3 +1,4 @@
+import { useMemo } from "preact/hooks";
 import { h } from "../parts/dom.js";
 import { nodeTone } from "../parts/health.js";
 import { adjust } from "../parts/route.js";
@@ -9,19 +10,31 @@ const MOST_LANES = 12;
 /** A drag ends on an event that is this share of the width away. */
 const SNAP = 0.006;
 
+/** A lane shows at most one absence in each of this many parts. */
+const FINEST = 100;
+
+function thinned(turns, partMs) {
+  const parts =
+    turns.length <= FINEST
+      ? turns.map((turn) => [turn])
+      : [...Map.groupBy(turns, (turn) => Math.floor(turn.timeMs / partMs)).values()];
+  return parts.flatMap((part) => [...new Set([part.find((turn) => turn.state !== "ready") ?? part[0], part.at(-1)])]);
+}
+
 /** In a large cluster, the brokers with the most changes get the lanes. */
-const lanesOf = (turns) =>
+const lanesOf = (turns, partMs) =>
   [...Map.groupBy(turns, (turn) => turn.broker)]
     .filter(([, own]) => own.some((turn) => turn.state !== "removed"))
     .sort(([, a], [, b]) => b.length - a.length)
     .slice(0, MOST_LANES)
-    .sort(([a], [b]) => a - b);
+    .sort(([a], [b]) => a - b)
+    .map(([broker, own]) => [broker, thinned(own, partMs)]);
 
 /** The slider, over the changes of partitions and a lane for each broker. `timeMs` is null for the present. */
 export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read }, events, timeMs, whole }) {
   const shareOf = (ms) => Math.max(0, Math.min(1, (ms - fromMs) / (toMs - fromMs)));
   const percent = (share) => `${100 * share}%`;
-  const lanes = lanesOf(turns);
+  const lanes = useMemo(() => lanesOf(turns, (toMs - fromMs) / FINEST), [turns]);
   const within = (one) => one.timeMs >= fromMs && one.timeMs <= toMs;
   const bars = whole ? changes : [];
   const most = Math.max(1, ...bars);
@@ -71,7 +84,7 @@ export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read 
           .map((event) => h("b", { class: event.tone, style: { left: percent(shareOf(event.timeMs)) } })),
         read < 1 && h("small", null, `Reading the history: ${Math.floor(100 * read)} %`),
       ),
-      lanes.map(([, own]) => h("div.lane", { class: read < 1 && "unread" }, own.map(stretch))),
+      useMemo(() => lanes.map(([, own]) => h("div.lane", { class: read < 1 && "unread" }, own.map(stretch))), [lanes]),
       h("div.future", { style: { left: percent(share) } }),
       h("input", {
         type: "range",
