@@ -66,7 +66,8 @@ final class TopicTrim extends ClientCommand {
             try {
                 cluster.await(cluster.admin.deleteRecords(cuts).all());
             } catch (PolicyViolationException e) {
-                throw new Failure("cannot trim " + name + ": its cleanup.policy lacks 'delete'");
+                throw new Failure("cannot trim " + name
+                        + ": its cleanup.policy lacks 'delete', or it has deletion.protection=true");
             }
         }
         print(

@@ -7,6 +7,7 @@ import io.tidemark.config.Key;
 import io.tidemark.config.Keys;
 import io.tidemark.config.NodeRole;
 import io.tidemark.config.TopicKeys;
+import io.tidemark.model.metadata.Protection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,6 +89,7 @@ final class KeyTables {
 
     private static Set<String> topicKeys() {
         Set<String> names = new TreeSet<>(LogConfig.configKeys().keySet());
+        names.add(Protection.KEY);
         Keys.all().stream().filter(key -> key.topicKey() != null).forEach(key -> names.add(key.topicKey()));
         return names;
     }

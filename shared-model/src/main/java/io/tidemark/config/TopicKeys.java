@@ -12,6 +12,9 @@ public final class TopicKeys {
 
     private static final Map<String, String> OWN = Map.ofEntries(
             Map.entry(
+                    "deletion.protection",
+                    "True refuses deleting or trimming the topic, a shorter retention and another cleanup.policy."),
+            Map.entry(
                     "errors.deadletterqueue.group.enable",
                     "True if share groups may write their dead letters to the topic."),
             Map.entry(

@@ -1,9 +1,11 @@
 package io.tidemark.console.api;
 
+import io.tidemark.config.TopicKeys;
 import io.tidemark.console.cluster.KafkaCalls;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
+import io.tidemark.model.metadata.Protection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -66,6 +68,14 @@ record SettingsApi(KafkaCalls kafka) {
                 .sorted(Comparator.comparing((Setting one) -> one.source().equals("default"))
                         .thenComparing(one -> !DESTRUCTIVE.contains(one.name()))
                         .thenComparing(Setting::name));
+        if (type == ConfigResource.Type.TOPIC
+                && result.configs().stream().noneMatch(row -> row.name().equals(Protection.KEY))) {
+            // Kafka's tools see this key only where it is set.
+            settings = Stream.concat(
+                    Stream.of(new Setting(
+                            Protection.KEY, "false", false, "default", TopicKeys.documentation(Protection.KEY))),
+                    settings);
+        }
         return Rows.matching(request, settings, Setting::name);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
+import io.tidemark.model.metadata.Protection;
 import io.tidemark.released.Release;
 import io.tidemark.tls.Certificates;
 import java.io.IOException;
@@ -137,6 +138,9 @@ class UpgradeTest {
                 .hasCauseInstanceOf(UnsupportedVersionException.class);
         assertThatThrownBy(() -> new QueueClients(admin, Map.of())
                         .set(ConfigResource.Type.CLIENT_METRICS, "early", "metrics", "*"))
+                .hasMessageContaining("tidemark.metadata.level=4");
+        assertThatThrownBy(() -> new QueueClients(admin, Map.of())
+                        .set(ConfigResource.Type.TOPIC, UpgradeLoad.PLAIN, Protection.KEY, "true"))
                 .hasMessageContaining("tidemark.metadata.level=4");
         assertThat(admin.listTopics(new ListTopicsOptions().listInternal(true))
                         .names()

@@ -109,7 +109,9 @@ final class ConfigChanges {
             return unknown;
         }
         Map<String, String> before = image.configs(resource);
-        Map<String, String> after = new TreeMap<>(change.replace() ? Map.of() : before);
+        boolean ofTopic = resource.type() == ConfigResource.Type.TOPIC;
+        Map<String, String> after =
+                new TreeMap<>(!change.replace() ? before : ofTopic ? ProtectionRules.kept(before) : Map.of());
         Set<String> keys = new HashSet<>();
         for (ConfigEdit edit : change.edits()) {
             if (!keys.add(edit.key())) {
@@ -120,9 +122,13 @@ final class ConfigChanges {
                 return problem;
             }
         }
+        if (ofTopic) {
+            ProtectionRules.pin(image, before, after);
+        }
         Problem problem = problem(resource, before, after, keys);
         if (problem == null) {
             keys.forEach(key -> after.computeIfPresent(key, (same, value) -> stored(resource, key, value)));
+            problem = ofTopic ? ProtectionRules.problem(image, resource.name(), before, after) : null;
         }
         if (problem == null) {
             record(resource, before, after);

@@ -2,6 +2,7 @@ package io.tidemark.quorum.core;
 
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -38,6 +39,7 @@ final class TopicConfigRules {
             Map.entry("compression.type", oneOf(BrokerDefaults.choices("compression.type"))),
             asForBrokers("compression.zstd.level"),
             asForBrokers("delete.retention.ms"),
+            Map.entry(Protection.KEY, BOOLEAN),
             asForBrokers("file.delete.delay.ms"),
             asForBrokers("flush.messages"),
             asForBrokers("flush.ms"),

@@ -16,6 +16,7 @@ import io.tidemark.model.metadata.QuorumReply.Topics;
 import io.tidemark.quorum.core.StatelessChecks.TopicRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -67,6 +68,10 @@ final class TopicCreation {
         if (other != null) {
             return new Problem(
                     ErrorCode.INVALID_TOPIC_EXCEPTION, "topic " + topic.name() + " collides with topic " + other);
+        }
+        Problem unprotected = ProtectionRules.problem(image, topic.name(), Map.of(), topic.configs());
+        if (unprotected != null) {
+            return unprotected;
         }
         if (!topic.assignment().isEmpty()) {
             return ReplicaLists.problem(image, topic.assignment());

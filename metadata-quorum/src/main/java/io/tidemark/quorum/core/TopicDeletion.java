@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.TopicDeleted;
+import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.QuorumCommand.DeleteTopics;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.QuorumReply.Topics;
@@ -35,6 +36,9 @@ final class TopicDeletion {
                 results.add(unknown(row).row(row.name(), row.id()));
             } else if (twice.contains(topic.id())) {
                 results.add(new Problem(ErrorCode.INVALID_REQUEST, "the request names the topic twice")
+                        .row(topic.name(), topic.id()));
+            } else if (Protection.covers(image, topic.name())) {
+                results.add(new Problem(ErrorCode.POLICY_VIOLATION, Protection.refusal(topic.name(), "be deleted"))
                         .row(topic.name(), topic.id()));
             } else {
                 records.add(new TopicDeleted(topic.id()));

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * 3       ACLs, SCRAM credentials and client quotas; transactions
  * 4       the comparison of logs after the loss of a whole ISR; settled offsets, and compacted logs without
  *         tombstones, markers and transactional flags; the health ports of brokers; streams groups;
- *         share groups; subscriptions to clients' metrics
+ *         share groups; subscriptions to clients' metrics; protected topics
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -84,7 +84,15 @@ public final class MetadataLevel {
     /** Envelopes between brokers. They store nothing, so a broker receives them once it has registered with this level. */
     public static final int ENVELOPES = 4;
 
+    /** The topic setting {@link Protection#KEY}, which an older node would not enforce. */
+    public static final int PROTECTION = 4;
+
     private MetadataLevel() {}
+
+    /** Explains why a cluster of that level has no protected topics; null if it has. */
+    public static String protectionProblem(int level) {
+        return lacks("protected topics", PROTECTION, level);
+    }
 
     /** Explains why a cluster of that level has no streams groups; null if it has. */
     public static String streamsProblem(int level) {

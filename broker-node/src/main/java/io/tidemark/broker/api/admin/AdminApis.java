@@ -50,7 +50,8 @@ public final class AdminApis {
         TopicConfigs topicConfigs =
                 new TopicConfigs(broker.brokerId(), broker.config().given());
         Supplier<ClusterImage> image = broker.image();
-        AlterConfigsHandlers alterConfigs = new AlterConfigsHandlers(quorum, image, broker.groups(), broker.brokerId());
+        AlterConfigsHandlers alterConfigs =
+                new AlterConfigsHandlers(quorum, image, topicConfigs, broker.groups(), broker.brokerId());
         return registerAccess(apis, broker, new AccessChanges(quorum, image))
                 .register(
                         ApiKeys.METADATA,

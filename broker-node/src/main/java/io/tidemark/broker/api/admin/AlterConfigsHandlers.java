@@ -6,6 +6,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.ConfigChange;
 import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
@@ -50,10 +51,17 @@ final class AlterConfigsHandlers {
 
     private final QuorumRequest quorum;
     private final Supplier<ClusterImage> image;
+    private final TopicConfigs topicConfigs;
     private final GroupConfigs groups;
     private final int brokerId;
 
-    AlterConfigsHandlers(QuorumRequest quorum, Supplier<ClusterImage> image, GroupConfigs groups, int brokerId) {
+    AlterConfigsHandlers(
+            QuorumRequest quorum,
+            Supplier<ClusterImage> image,
+            TopicConfigs topicConfigs,
+            GroupConfigs groups,
+            int brokerId) {
+        this.topicConfigs = topicConfigs;
         this.brokerId = brokerId;
         this.quorum = quorum;
         this.image = image;
@@ -171,6 +179,10 @@ final class AlterConfigsHandlers {
             } else if (problem != null) {
                 refuse(change, wish, Errors.INVALID_CONFIG, problem);
             } else {
+                topicConfigs
+                        .toPin(whole(wish, Map.of()), image.get())
+                        .forEach((key, value) -> wish.edits()
+                                .add(new ConfigEdit(ConfigEdit.Kind.SET, Protection.DEFAULT_OF + key, value)));
                 submit(change, wish, topic);
             }
         } else if (Type.forId(wish.type()) == Type.GROUP) {

@@ -76,6 +76,7 @@ final class CreateTopicsHandler implements ApiHandler {
                 change.refuse(topic.name(), TopicId.ZERO, refusal.error(), refusal.message());
             } else {
                 partitions += partitions(topic);
+                topicConfigs.toPin(own, image.get()).forEach(own::putIfAbsent);
                 change.ask(topic.name(), TopicId.ZERO, newTopic(topic, own));
             }
         }

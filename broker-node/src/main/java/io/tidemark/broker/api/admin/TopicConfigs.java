@@ -3,12 +3,14 @@ package io.tidemark.broker.api.admin;
 import io.tidemark.config.TopicKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.Protection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.TopicConfig;
@@ -68,6 +70,7 @@ final class TopicConfigs {
         try {
             Map<String, String> kafkas = new HashMap<>(configs);
             kafkas.remove(RECOVERY_STRATEGY);
+            kafkas.remove(Protection.KEY);
             LogConfig.validate(kafkas);
             return null;
         } catch (ConfigException | InvalidConfigurationException e) {
@@ -108,7 +111,28 @@ final class TopicConfigs {
             values.add(new Value(
                     RECOVERY_STRATEGY, ConfigDef.Type.STRING, TopicKeys.documentation(RECOVERY_STRATEGY), origins));
         }
+        if (own.get(Protection.KEY) != null) {
+            values.add(new Value(
+                    Protection.KEY,
+                    ConfigDef.Type.BOOLEAN,
+                    TopicKeys.documentation(Protection.KEY),
+                    List.of(new Origin(Protection.KEY, own.get(Protection.KEY), ConfigSource.TOPIC_CONFIG))));
+        }
         return values;
+    }
+
+    /** Returns this broker's defaults of the keys that a protected topic pins; none unless these settings protect one. */
+    Map<String, String> toPin(Map<String, String> settings, ClusterImage image) {
+        return !Protection.isIn(settings)
+                ? Map.of()
+                : effective(Map.of(), image).stream()
+                        .filter(value -> Protection.PINNED.contains(value.key()))
+                        .collect(Collectors.toMap(Value::key, TopicConfigs::asTopicValue));
+    }
+
+    /** Kafka turns log.retention.hours=-1 into -3600000 ms, which a topic cannot have. */
+    private static String asTopicValue(Value value) {
+        return value.effective().trim().startsWith("-") ? "-1" : value.effective();
     }
 
     private static void addBroker(

@@ -7,6 +7,7 @@ import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.TopicState;
 import java.util.HashSet;
 import java.util.Set;
@@ -67,6 +68,8 @@ public final class DeleteRecordsHandler implements ApiHandler {
                     row.setErrorCode(TopicLookup.unknown(now, allowed).code());
                 } else if (Topic.isInternal(topic.name())) {
                     row.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
+                } else if (Protection.covers(now, topic.name())) {
+                    row.setErrorCode(Errors.POLICY_VIOLATION.code());
                 } else {
                     partitionRows.ask(
                             topic,

@@ -1,0 +1,75 @@
+package io.tidemark.quorum.core;
+
+import io.tidemark.model.metadata.BrokerDefaults;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.Protection;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Decides how the settings of a protected topic may change (R7.83). */
+final class ProtectionRules {
+    private ProtectionRules() {}
+
+    /** Returns the settings that stay if a request replaces all, and does not name them. */
+    static Map<String, String> kept(Map<String, String> before) {
+        Map<String, String> kept = new TreeMap<>(Protection.isIn(before) ? before : Map.of());
+        kept.keySet().removeIf(key -> !key.equals(Protection.KEY) && !Protection.PINNED.contains(key));
+        return kept;
+    }
+
+    /** Takes the broker's defaults out of {@code after}. If the topic becomes protected, they fill the values that it lacks. */
+    static void pin(ClusterImage image, Map<String, String> before, Map<String, String> after) {
+        for (String key : Protection.PINNED) {
+            String ofBroker = after.remove(Protection.DEFAULT_OF + key);
+            String value =
+                    image.configs(ConfigResource.CLUSTER_DEFAULT).getOrDefault(BrokerDefaults.brokerKey(key), ofBroker);
+            if (Protection.isIn(after) && !Protection.isIn(before) && value != null) {
+                after.computeIfAbsent(key, lacking -> TopicConfigRules.stored(key, value));
+            }
+        }
+    }
+
+    /** Returns null if the change is allowed. All values are legal; {@code before} is empty for a new topic. */
+    static Problem problem(ClusterImage image, String topic, Map<String, String> before, Map<String, String> after) {
+        String tooOld = MetadataLevel.protectionProblem(image.level());
+        if (tooOld != null && after.containsKey(Protection.KEY)) {
+            return new Problem(ErrorCode.INVALID_CONFIG, tooOld);
+        } else if (Protection.isIn(before)) {
+            String deed = forbidden(before, after);
+            return deed == null ? null : new Problem(ErrorCode.POLICY_VIOLATION, Protection.refusal(topic, deed));
+        }
+        return Protection.isIn(after) && !after.keySet().containsAll(Protection.PINNED)
+                ? new Problem(
+                        ErrorCode.INVALID_CONFIG, "to protect the topic " + topic + ", also set " + Protection.PINNED)
+                : null;
+    }
+
+    private static String forbidden(Map<String, String> before, Map<String, String> after) {
+        if (!Protection.isIn(after)) {
+            Map<String, String> rest = new TreeMap<>(after);
+            rest.put(Protection.KEY, before.get(Protection.KEY));
+            return rest.equals(before) ? null : "lose its protection together with another change";
+        }
+        for (String key : Protection.PINNED) {
+            if (!after.containsKey(key)) {
+                return "return to the default of " + key;
+            } else if (key.equals("cleanup.policy")) {
+                if (!TopicConfigRules.items(after.get(key)).equals(TopicConfigRules.items(before.get(key)))) {
+                    return "get another " + key;
+                }
+            } else if (limit(after.get(key)) < limit(before.get(key))) {
+                return "get a " + key + " that keeps less than " + before.get(key);
+            }
+        }
+        return null;
+    }
+
+    /** A negative retention has no limit. */
+    private static long limit(String retention) {
+        long value = Long.parseLong(retention);
+        return value < 0 ? Long.MAX_VALUE : value;
+    }
+}

@@ -1,0 +1,31 @@
+package io.tidemark.model.metadata;
+
+import java.util.List;
+import java.util.Map;
+
+/** The topic setting that refuses everything which would delete records early (R7.83). */
+public final class Protection {
+    public static final String KEY = "deletion.protection";
+
+    /** A protected topic has its own values of these, so that no change of a default reaches it. */
+    public static final List<String> PINNED = List.of("cleanup.policy", "retention.bytes", "retention.ms");
+
+    /** Controllers do not know the brokers' files. A broker adds its default of each pinned key under this prefix. */
+    public static final String DEFAULT_OF = KEY + ".default.";
+
+    private Protection() {}
+
+    public static boolean isIn(Map<String, String> settings) {
+        return Boolean.parseBoolean(settings.getOrDefault(KEY, "").trim());
+    }
+
+    public static boolean covers(ClusterImage image, String topic) {
+        return isIn(image.configs(ConfigResource.topic(topic)));
+    }
+
+    /** @param deed completes "cannot" */
+    public static String refusal(String topic, String deed) {
+        return "the topic " + topic + " is protected, and cannot " + deed + "; first set " + KEY
+                + "=false, and nothing else";
+    }
+}
