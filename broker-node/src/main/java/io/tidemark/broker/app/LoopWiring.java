@@ -26,12 +26,14 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.broker.storage.scrub.ReadErrors;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ReplicaSelector;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.NodeFacts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Runs the partitions of a broker on their loops, and serves their records. */
 final class LoopWiring implements Part {
@@ -152,14 +154,22 @@ final class LoopWiring implements Part {
     }
 
     private void storeHighWatermarks() throws IOException {
-        storage.directory().checkpointHighWatermarks(hosts.highWatermarks());
+        Map<PartitionId, Long> highWatermarks = hosts.highWatermarks();
+        ClusterImage image = publisher.image();
+        // First, so that a name in the checkpoint never vouches for the id of an earlier topic.
+        if (image.index() >= 0) {
+            storage.assigned().store(image.partitionsOf(broker.id()));
+        }
+        storage.directory().checkpointHighWatermarks(highWatermarks);
     }
 
     /** Removes the logs that the first image does not assign to this broker. */
     @Override
     public void start() throws IOException {
         storage.known().keep();
-        publisher.removeStrays(quorum.history().unknownTopics());
+        Removal ofOwn = quorum.history().unknownTopics();
+        publisher.removeStrays(
+                host -> host.sizeInBytes() == 0 || storage.assigned().had(host.id()) ? ofOwn : Removal.SET_ASIDE);
     }
 
     @Override

@@ -48,6 +48,7 @@ final class Storage implements Part {
     private final boolean synced;
     private final DiskRoom room;
     private final KnownMetadata known;
+    private final AssignedLogs assigned;
 
     private Storage(
             BrokerContext broker,
@@ -67,6 +68,7 @@ final class Storage implements Part {
         this.synced = synced;
         this.room = new DiskRoom(broker.config().log().reserveBytes());
         this.known = KnownMetadata.read(broker.node().path());
+        this.assigned = new AssignedLogs(broker.node().path(), directory.checkpointed());
     }
 
     /** Recovers all logs, several at a time. Blocks until the last one is recovered. */
@@ -187,6 +189,10 @@ final class Storage implements Part {
 
     DiskRoom room() {
         return room;
+    }
+
+    AssignedLogs assigned() {
+        return assigned;
     }
 
     KnownMetadata known() {

@@ -450,7 +450,7 @@ public final class Process {
             publishToCoordinators();
             if (!caughtUp) {
                 caughtUp = true;
-                publisher.removeStrays(Removal.DELETE);
+                publisher.removeStrays(host -> Removal.DELETE);
             }
             BrokerState self = image.broker(id());
             if (self != null && self.epoch() == brokerEpoch && !self.fenced()) {

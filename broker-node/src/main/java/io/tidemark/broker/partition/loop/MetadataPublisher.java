@@ -24,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -175,7 +176,7 @@ public final class MetadataPublisher implements MetadataWaiter {
     }
 
     /** Removes the logs that recovery has found but that belong to no partition of this broker in the current image. */
-    public void removeStrays(Removal removal) {
+    public void removeStrays(Function<PartitionHost, Removal> how) {
         ClusterImage current = image;
         for (PartitionLoop loop : partitions.loops()) {
             loop.post(() -> {
@@ -183,13 +184,14 @@ public final class MetadataPublisher implements MetadataWaiter {
                     PartitionState state = current.partition(host.id());
                     if (host.state() == null
                             && (state == null || !state.replicas().contains(replicaSettings.self()))) {
+                        Removal removal = how.apply(host);
                         LOG.warn(
                                 "[{}] is no longer assigned to this broker: its log is {}",
                                 host.name(),
                                 removal == Removal.DELETE
                                         ? "deleted"
-                                        : "set aside, because the controllers may never have known the topic; delete"
-                                                + " the folder if you do not need its data");
+                                        : "set aside, because this broker or the controllers may never have known it;"
+                                                + " see docs/operating/backup.md");
                         loop.remove(host, removal);
                     }
                 }

@@ -145,6 +145,15 @@ public final class DataDirectory implements AutoCloseable {
         return folders.found();
     }
 
+    /** The partitions among {@link #logs} whose names have a recovery point or a high watermark. */
+    public synchronized List<PartitionId> checkpointed() {
+        Set<LogName> names = checkpoints.names();
+        return logs().stream()
+                .filter(log -> names.contains(log.name()))
+                .map(FoundLog::id)
+                .toList();
+    }
+
     /**
      * Partition directories that have data but do not say which topic they belong to. They are kept, and renamed if
      * their name is needed.
