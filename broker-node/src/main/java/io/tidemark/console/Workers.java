@@ -13,6 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /** The two threads on which the console may block. Thread-safe. */
 final class Workers implements AutoCloseable {
@@ -59,6 +60,8 @@ final class Workers implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
-        Uninterruptibles.awaitTerminationUninterruptibly(threads, Duration.ofSeconds(1));
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(threads, Duration.ofSeconds(1))) {
+            LoggerFactory.getLogger(Workers.class).debug("the broker stops without waiting for a call of the console");
+        }
     }
 }

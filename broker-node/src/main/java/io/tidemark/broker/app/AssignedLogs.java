@@ -32,6 +32,7 @@ final class AssignedLogs {
         if (Files.exists(file)) {
             Set<String> listed = new HashSet<>(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
             own.removeIf(id -> !listed.contains(id.toString()));
+            stored = listed.size() == own.size() ? own : null;
         }
         // A start that ends early would enter the other logs into the checkpoints.
         store(own);

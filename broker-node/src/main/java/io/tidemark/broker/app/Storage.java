@@ -54,6 +54,7 @@ final class Storage implements Part {
             BrokerContext broker,
             DataDirectory directory,
             SyncNotes notes,
+            AssignedLogs assigned,
             List<Recovered> logs,
             long previousBrokerEpoch,
             boolean synced)
@@ -68,7 +69,7 @@ final class Storage implements Part {
         this.synced = synced;
         this.room = new DiskRoom(broker.config().log().reserveBytes());
         this.known = KnownMetadata.read(broker.node().path());
-        this.assigned = new AssignedLogs(broker.node().path(), directory.checkpointed());
+        this.assigned = assigned;
     }
 
     /** Recovers all logs, several at a time. Blocks until the last one is recovered. */
@@ -96,7 +97,8 @@ final class Storage implements Part {
                     unknown);
         }
         directory.startLoading();
-        List<Recovered> recovered = recoverAll(directory, settings, progress);
+        AssignedLogs assigned = new AssignedLogs(root, directory.checkpointed());
+        List<Recovered> recovered = recoverAll(directory, assigned, settings, progress);
         directory.allLogsOpened(settings.disk().synced());
         List<LogRef> doubted = directory.state().doubted();
         LOG.info(
@@ -116,6 +118,7 @@ final class Storage implements Part {
                 broker,
                 directory,
                 notes,
+                assigned,
                 recovered,
                 previousEpoch,
                 settings.disk().synced());
@@ -127,7 +130,8 @@ final class Storage implements Part {
         return more <= 0 ? logs.toString() : logs.subList(0, NAMED) + " and " + more + " more";
     }
 
-    private static List<Recovered> recoverAll(DataDirectory directory, LogSettings settings, RecoveryProgress progress)
+    private static List<Recovered> recoverAll(
+            DataDirectory directory, AssignedLogs assigned, LogSettings settings, RecoveryProgress progress)
             throws IOException, InterruptedException {
         ExecutorService pool =
                 Executors.newFixedThreadPool(Math.max(2, Runtime.getRuntime().availableProcessors()));
@@ -135,7 +139,7 @@ final class Storage implements Part {
             List<Future<Recovered>> futures = new ArrayList<>();
             for (DataDirectory.FoundLog found : directory.logs()) {
                 futures.add(pool.submit(() -> {
-                    Recovered log = new Recovered(found, directory.openLog(found, settings));
+                    Recovered log = new Recovered(found, directory.openLog(found, settings, assigned.had(found.id())));
                     progress.oneRecovered();
                     return log;
                 }));

@@ -17,6 +17,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -71,6 +72,10 @@ record TopicChanges(KafkaCalls kafka) {
 
     Done delete(User user, Request request) {
         String name = request.path().get(1);
+        if (Topic.isInternal(name)) {
+            throw Refusal.badInput(
+                    name + " holds the state of all groups or transactions; delete single groups instead");
+        }
         Done.confirm(name, request.json(Done.Confirmed.class).confirm());
         DeleteTopicsRequestData data = new DeleteTopicsRequestData()
                 .setTopicNames(List.of(fitting(name)))

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -67,7 +69,12 @@ class StrayLogTest {
         awaitFolders(List.of());
         if (createdAgain) {
             GroupClients.createTopic(cluster, "orders", 1, 2);
-            GroupClients.produce(cluster, "orders", 1, 0, 1);
+            GroupClients.produce(cluster, "orders", 1, 0, 30);
+            try (Admin admin = GroupClients.admin(cluster)) {
+                admin.deleteRecords(Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(20)))
+                        .all()
+                        .get();
+            }
         }
         if (killed) {
             cluster.killAndAwaitFence(1);

@@ -6,7 +6,10 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Protection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** Decides how the settings of a protected topic may change (R7.83). */
@@ -24,12 +27,28 @@ final class ProtectionRules {
     static void pin(ClusterImage image, Map<String, String> before, Map<String, String> after) {
         for (String key : Protection.PINNED) {
             String ofBroker = after.remove(Protection.DEFAULT_OF + key);
-            String value =
-                    image.configs(ConfigResource.CLUSTER_DEFAULT).getOrDefault(BrokerDefaults.brokerKey(key), ofBroker);
-            if (Protection.isIn(after) && !Protection.isIn(before) && value != null) {
-                after.computeIfAbsent(key, lacking -> TopicConfigRules.stored(key, value));
+            if (Protection.isIn(after) && !Protection.isIn(before)) {
+                after.computeIfAbsent(key, lacking -> before.getOrDefault(key, safestDefault(image, key, ofBroker)));
             }
         }
+    }
+
+    /** Returns the default that keeps most on any broker; null if it is unknown, or the brokers' policies differ. */
+    private static String safestDefault(ClusterImage image, String key, String ofFile) {
+        String brokerKey = BrokerDefaults.brokerKey(key);
+        String ofCluster = image.configs(ConfigResource.CLUSTER_DEFAULT).getOrDefault(brokerKey, ofFile);
+        List<String> values = image.brokers().values().stream()
+                .map(broker -> image.configs(ConfigResource.broker(broker.id())).getOrDefault(brokerKey, ofCluster))
+                .filter(Objects::nonNull)
+                .map(value -> TopicConfigRules.stored(key, value))
+                .distinct()
+                .toList();
+        if (key.equals("cleanup.policy")) {
+            return values.size() == 1 ? values.get(0) : null;
+        }
+        return values.stream()
+                .max(Comparator.comparingLong(ProtectionRules::limit))
+                .orElse(null);
     }
 
     /** Returns null if the change is allowed. All values are legal; {@code before} is empty for a new topic. */

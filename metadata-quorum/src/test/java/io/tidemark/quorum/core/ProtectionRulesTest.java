@@ -100,4 +100,17 @@ class ProtectionRulesTest {
                         Map.of("retention.ms", "-1", "cleanup.policy", "compact", "retention.bytes", "-1"))
                 .doesNotContainKey(Protection.DEFAULT_OF + "retention.ms");
     }
+
+    @Test
+    void protectingNeverShortensWhatABrokerOrTheTopicKeeps() {
+        alter(ConfigResource.CLUSTER_DEFAULT, false, "log.retention.ms=5 log.retention.bytes=5");
+        alter(ConfigResource.broker(2), false, "log.retention.ms=30 log.cleanup.policy=compact");
+        assertThat(alter(TOPIC, false, "P=true P.default.cleanup.policy=delete"))
+                .isEqualTo(ErrorCode.INVALID_CONFIG);
+        alter(TOPIC, false, "cleanup.policy=compact retention.bytes=-1");
+        assertThat(alter(TOPIC, true, "P=true")).isEqualTo(ErrorCode.NONE);
+        assertThat(c.image.configs(TOPIC))
+                .containsAllEntriesOf(
+                        Map.of("retention.ms", "30", "cleanup.policy", "compact", "retention.bytes", "-1"));
+    }
 }

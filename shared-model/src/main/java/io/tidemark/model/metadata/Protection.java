@@ -3,7 +3,7 @@ package io.tidemark.model.metadata;
 import java.util.List;
 import java.util.Map;
 
-/** The topic setting that refuses everything which would delete records early (R7.83). */
+/** The topic setting that refuses deleting, trimming and a shorter retention (R7.83). */
 public final class Protection {
     public static final String KEY = "deletion.protection";
 

@@ -180,7 +180,7 @@ final class AlterConfigsHandlers {
                 refuse(change, wish, Errors.INVALID_CONFIG, problem);
             } else {
                 topicConfigs
-                        .toPin(whole(wish, Map.of()), image.get())
+                        .toPin(whole(wish, Map.of()), ClusterImage.EMPTY)
                         .forEach((key, value) -> wish.edits()
                                 .add(new ConfigEdit(ConfigEdit.Kind.SET, Protection.DEFAULT_OF + key, value)));
                 submit(change, wish, topic);

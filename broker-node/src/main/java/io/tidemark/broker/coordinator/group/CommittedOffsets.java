@@ -1,6 +1,8 @@
 package io.tidemark.broker.coordinator.group;
 
 import com.google.common.collect.Lists;
+import io.tidemark.model.MonoTime;
+import io.tidemark.node.MonoClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,31 +60,37 @@ public final class CommittedOffsets {
         boolean complete = list != null && list.errorCode() == Errors.NONE.code();
         listed = complete ? list.groups().stream().distinct().toList() : listed;
         List<Group> found = new ArrayList<>();
+        MonoTime deadline = MonoClock.SYSTEM.now().plus(PATIENCE_MS);
         for (List<ListedGroup> some : Lists.partition(listed, GROUPS_AT_A_TIME)) {
-            List<CompletableFuture<Group>> reads =
-                    some.stream().map(group -> read(coordinator, group)).toList();
+            List<CompletableFuture<Group>> reads = some.stream()
+                    .map(group -> read(coordinator, group, deadline))
+                    .toList();
             reads.forEach(read -> found.add(read.join()));
         }
         last = found.stream().collect(Collectors.toMap(Group::id, Group::offsets, (one, again) -> one));
         return new Reading(found, complete);
     }
 
-    private CompletableFuture<Group> read(GroupCoordinator coordinator, ListedGroup group) {
+    private CompletableFuture<Group> read(GroupCoordinator coordinator, ListedGroup group, MonoTime deadline) {
         String id = group.groupId();
-        CompletableFuture<List<Offset>> offsets = group.groupType().equals("share")
-                ? coordinator
-                        .describeShareGroupAllOffsets(
-                                self,
-                                new DescribeShareGroupOffsetsRequestGroup()
-                                        .setGroupId(id)
-                                        .setTopics(null))
-                        .thenApply(CommittedOffsets::ofQueue)
-                : coordinator
-                        .fetchOffsets(
-                                self,
-                                new OffsetFetchRequestGroup().setGroupId(id).setTopics(null),
-                                false)
-                        .thenApply(CommittedOffsets::ofConsumers);
+        CompletableFuture<List<Offset>> offsets = MonoClock.SYSTEM.now().ms() > deadline.ms()
+                ? CompletableFuture.completedFuture(null)
+                : group.groupType().equals("share")
+                        ? coordinator
+                                .describeShareGroupAllOffsets(
+                                        self,
+                                        new DescribeShareGroupOffsetsRequestGroup()
+                                                .setGroupId(id)
+                                                .setTopics(null))
+                                .thenApply(CommittedOffsets::ofQueue)
+                        : coordinator
+                                .fetchOffsets(
+                                        self,
+                                        new OffsetFetchRequestGroup()
+                                                .setGroupId(id)
+                                                .setTopics(null),
+                                        false)
+                                .thenApply(CommittedOffsets::ofConsumers);
         List<Offset> before = last.getOrDefault(id, List.of());
         return orNull(offsets)
                 .thenApply(read -> new Group(

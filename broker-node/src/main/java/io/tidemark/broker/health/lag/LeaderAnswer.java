@@ -26,7 +26,6 @@ public final class LeaderAnswer {
     private final List<Asked> rows = new ArrayList<>();
     private final UnreadQuery.Finding[] findings;
     private final CompletableFuture<UnreadQuery.Answer> answer = new CompletableFuture<>();
-    private final long began = System.nanoTime();
 
     private LeaderAnswer(Partitions partitions, UnreadQuery query) {
         this.partitions = partitions;
@@ -39,13 +38,20 @@ public final class LeaderAnswer {
 
     public static CompletableFuture<UnreadQuery.Answer> to(UnreadQuery query, Partitions partitions) {
         LeaderAnswer work = new LeaderAnswer(partitions, query);
+        // A partition that waits for its disk must not hold up the answer.
+        CompletableFuture.delayedExecutor(PATIENCE_NANOS, TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(work::finish);
         work.searchFrom(0);
         return work.answer;
     }
 
+    private void finish() {
+        answer.complete(new UnreadQuery.Answer(Arrays.asList(findings.clone())));
+    }
+
     private void searchFrom(int first) {
-        if (first == rows.size() || System.nanoTime() - began > PATIENCE_NANOS) {
-            answer.complete(new UnreadQuery.Answer(Arrays.asList(findings)));
+        if (first == rows.size() || answer.isDone()) {
+            finish();
             return;
         }
         int end = Math.min(rows.size(), first + AT_A_TIME);

@@ -109,13 +109,14 @@ final class Checkpoints {
         }
     }
 
-    LogRecovery.Known known(LogName log, boolean cleanStop, boolean sameBoot) {
+    LogRecovery.Known known(LogName log, boolean cleanStop, boolean sameBoot, boolean own) {
         return new LogRecovery.Known(
                 cleanStop,
                 sameBoot,
                 highWatermarks.getOrDefault(log, 0L),
                 logStarts.getOrDefault(log, 0L),
-                recoveryPoints.getOrDefault(log, 0L));
+                recoveryPoints.getOrDefault(log, 0L),
+                own);
     }
 
     long firstDirty(LogName log) {

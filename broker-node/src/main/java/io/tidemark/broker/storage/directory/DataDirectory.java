@@ -187,10 +187,15 @@ public final class DataDirectory implements AutoCloseable {
      * time.
      */
     public OpenedLog openLog(FoundLog log, LogSettings settings) throws IOException {
+        return openLog(log, settings, true);
+    }
+
+    /** @param own false if somebody may have brought the log: the stored log start offset then erases none of it */
+    public OpenedLog openLog(FoundLog log, LogSettings settings, boolean own) throws IOException {
         LogRecovery.Known known;
         synchronized (this) {
             Check.that(loading, "startLoading comes before the first log");
-            known = checkpoints.known(log.name(), cleanBrokerEpoch.isPresent(), sameBoot());
+            known = checkpoints.known(log.name(), cleanBrokerEpoch.isPresent(), sameBoot(), own);
         }
         // If only synced records were acknowledged, a torn end is no loss, whatever the topic asks for now.
         boolean synced = settings.disk().synced() || losses.lastRun().synced(log.name());

@@ -36,8 +36,14 @@ public final class LogRecovery {
      * @param clean true if the last run stopped in order
      * @param sameBoot true if the last run was on this boot of the kernel and this mount
      * @param highWatermark from the checkpoint, 0 if it has none; {@code logStart} and {@code recoveryPoint} likewise
+     * @param own false if the checkpoints may describe another log of this name
      */
-    public record Known(boolean clean, boolean sameBoot, long highWatermark, long logStart, long recoveryPoint) {
+    public record Known(
+            boolean clean, boolean sameBoot, long highWatermark, long logStart, long recoveryPoint, boolean own) {
+        public Known(boolean clean, boolean sameBoot, long highWatermark, long logStart, long recoveryPoint) {
+            this(clean, sameBoot, highWatermark, logStart, recoveryPoint, true);
+        }
+
         /** For a new log. */
         public static final Known NEW = new Known(true, true, 0, 0, 0);
     }
@@ -112,7 +118,9 @@ public final class LogRecovery {
             forgetBehindEnd();
         }
 
-        long logStart = Math.max(known.logStart(), segments.first().base());
+        long logStart = Math.max(
+                known.own() ? known.logStart() : Math.min(known.logStart(), end),
+                segments.first().base());
         history = history.truncateFromEnd(end).truncateFromStart(Math.min(logStart, end));
         if (end > segments.first().base() && !explains(logStart)) {
             history = rebuiltHistory().truncateFromStart(Math.min(logStart, end));

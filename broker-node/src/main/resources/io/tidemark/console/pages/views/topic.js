@@ -91,7 +91,7 @@ function Tabbed({ name, tab = "partitions" }) {
       Title,
       { name, parents: [["Topics", ["topics"]]], badges: row && healthOfMany(row.partitions) },
       mayWrite && h(WriteRecord, { topic: name }),
-      mayDelete && h(DeleteTopic, { row }),
+      mayDelete && !row.internal && h(DeleteTopic, { row }),
     ),
     h(Tabs, { label: "Views of the topic", tabs, chosen: tab }),
     // A deleted topic still has its history.
