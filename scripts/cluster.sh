@@ -606,6 +606,10 @@ start_where_they_are() {
 # Starts node $1 with an empty directory. A broker registers with the controllers by itself.
 start_new() {
   require_formatted
+  if [[ $dry_run == no ]] && ! is_here "$1" \
+    && [[ $(over_ssh "${host[$1]}" "test -e $(far "$(install_of "${host[$1]}")/current") || echo missing") == missing ]]; then
+    deploy "$1"
+  fi
   if [[ ${role[$1]} == controller ]]; then
     quorum_join "$1"
   else

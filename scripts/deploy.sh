@@ -9,7 +9,7 @@ VERSIONS_KEPT=3
 deploy() {
   local tarball=${GIVEN[--tarball]:-} hosts version name failed=() job
   local -A jobs=()
-  hosts=$(hosts_of "${ids[@]}")
+  hosts=$(hosts_of "${@:-${ids[@]}}")
   [[ -n $hosts ]] || die "nothing to deploy: all nodes of $inventory run on this machine"
   if [[ -n $tarball ]]; then
     [[ -r $tarball ]] || die "cannot read the tarball $tarball"

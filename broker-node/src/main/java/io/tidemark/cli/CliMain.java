@@ -30,6 +30,10 @@ public final class CliMain {
             Consume.class,
             "group",
             GroupCommands.class,
+            "balance",
+            Balance.class,
+            "retire",
+            Retire.class,
             "certificates",
             ControllerCertificates.class);
 

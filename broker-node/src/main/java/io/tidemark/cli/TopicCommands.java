@@ -13,6 +13,9 @@ import picocli.CommandLine.Command;
             TopicConfig.class,
             TopicGrow.class,
             TopicTrim.class,
-            TopicDelete.class
+            TopicDelete.class,
+            DeletedList.class,
+            TopicRestore.class,
+            TopicPurge.class
         })
 final class TopicCommands {}

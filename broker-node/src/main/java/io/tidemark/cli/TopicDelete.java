@@ -12,12 +12,18 @@ import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.Uuid;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "delete", description = "Deletes topics with their records.")
+@Command(
+        name = "delete",
+        description = "Deletes topics with their records. 'topic restore' undoes that for undo.retention.ms.")
 final class TopicDelete extends ClientCommand {
     @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "names, not patterns")
     private Set<String> names;
+
+    @Option(names = "--purge", description = "erases them at once")
+    private boolean purge;
 
     @Mixin
     private Confirmation confirmation;
@@ -33,7 +39,7 @@ final class TopicDelete extends ClientCommand {
             }
             Logs logs = Logs.of(cluster, List.of(topic));
             int offline = topic.partitions().size() - logs.ends().size();
-            loss.add("this deletes " + topic.name() + ": "
+            loss.add("this deletes " + topic.name() + (purge ? " for good: " : ": ")
                     + Text.count(topic.partitions().size(), "partition") + " with up to "
                     + Text.count(logs.offsets(), "record")
                     + (offline == 0 ? "" : ", and all records of " + offline + " without a leader"));
@@ -46,6 +52,23 @@ final class TopicDelete extends ClientCommand {
                 .topicIdValues();
         Map<String, KafkaFuture<Void>> byName = new TreeMap<>();
         topics.forEach(topic -> byName.put(topic.name(), answers.get(topic.topicId())));
-        printDeleted(cluster, byName);
+        try {
+            printDeleted(cluster, byName);
+        } finally {
+            for (TopicDescription topic : topics) {
+                if (purge && !answers.get(topic.topicId()).isCompletedExceptionally()) {
+                    purge(cluster, topic);
+                }
+            }
+        }
+    }
+
+    private void purge(Cluster cluster, TopicDescription topic) throws IOException {
+        new OwnCalls(cluster).purgeIfKept(topic.topicId());
+        topic.partitions().stream()
+                .flatMap(partition -> Causes.ids(partition.replicas()).stream())
+                .distinct()
+                .filter(broker -> !cluster.liveBrokers().contains(broker))
+                .forEach(broker -> terminal.note(TopicPurge.keepsFiles(broker, topic.name())));
     }
 }

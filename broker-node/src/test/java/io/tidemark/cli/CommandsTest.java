@@ -324,4 +324,45 @@ class CommandsTest {
             throw new UncheckedIOException(e);
         }
     }
+
+    @Test
+    void deletedTopicIsRestoredBesideItsNewcomerOrPurged() throws IOException {
+        aged("undone");
+        run(0, "topic delete -y undone");
+        aged("undone");
+        assertThat(run(0, "topic deleted").out)
+                .containsPattern("undone +\\S+ +\\d+ +\\d+ s ago +23 h 59 min +client tidemark");
+        assertThat(run(1, "topic restore undone").err).contains("--as", "--replace");
+        assertThat(run(1, "topic restore undone --as a/b").err).contains("choose another name");
+        assertThat(run(0, "topic restore undone --as redone --json")
+                        .json()
+                        .get("restored")
+                        .asText())
+                .isEqualTo("redone");
+        Awaitility.await()
+                .untilAsserted(
+                        () -> assertThat(read("redone --from start --until end").split(" "))
+                                .containsExactlyInAnyOrder("a", "b", "c"));
+        run(0, "topic delete -y undone");
+        run(0, "topic delete -y --purge redone");
+        run(2, "topic purge undone");
+        run(0, "topic purge -y undone");
+        Awaitility.await()
+                .untilAsserted(
+                        () -> assertThat(run(0, "topic deleted --json").json().findValuesAsText("name"))
+                                .doesNotContain("undone", "redone"));
+        assertThat(run(1, "topic restore absent").err).contains("keeps no deleted topic");
+    }
+
+    @Test
+    void balancerTakesOrdersAndRefusesAnImpossibleRetirement() throws IOException {
+        cluster.createTopic("balanced");
+        assertThat(run(0, "balance pause 4h").out).contains("paused for another 3 h 59 min");
+        assertThat(run(0, "balance resume --json").json().get("mode").asText()).isEqualTo("on");
+        run(0, "balance unpin balanced");
+        assertThat(run(1, "balance unpin absent").err).contains("absent does not exist");
+        List.of("balance pause", "balance pause soon", "balance off", "retire 1 --wait --cancel")
+                .forEach(wrong -> run(2, wrong));
+        assertThat(run(1, "retire 1").err).contains("first add a broker");
+    }
 }

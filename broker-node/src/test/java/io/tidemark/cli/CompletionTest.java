@@ -139,7 +139,7 @@ class CompletionTest {
     @ParameterizedTest
     @CsvSource({
         "to, topic",
-        "topic de, delete describe",
+        "topic de, delete deleted describe",
         "consume -b h:1 t --u, --uncommitted --until",
         "consume t --from s, start",
         "cluster --inventory up quorum re, remove replace",

@@ -39,6 +39,7 @@ public record ControllerConfig(
         int maxPartitionsPerRequest,
         boolean topicDeletion,
         LeadershipConfig leadership,
+        ClusterCare care,
         HealthConfig health,
         SecurityConfig security,
         Map<String, SecurityProtocol> listenerProtocols) {
@@ -94,6 +95,7 @@ public record ControllerConfig(
                 reader.integer("max.partitions.per.request"),
                 reader.flag("delete.topic.enable"),
                 LeadershipConfig.read(reader),
+                ClusterCare.read(reader),
                 health(reader, voters, nodeId, security, roles),
                 security,
                 Listeners.protocols(reader));

@@ -377,6 +377,23 @@ public final class Keys {
                         .says("Who leads if no replica is known to have all records: nobody (none), the best once all"
                                 + " have reported (balanced), or the best that is there (aggressive, the default with"
                                 + " unclean.leader.election.enable)."),
+                number("undo.retention.ms", 86_400_000, 0, MAX_LONG)
+                        .dynamicForAll()
+                        .topics("undo.retention.ms")
+                        .says("Milliseconds for which a deleted topic can be restored; 0 in an upgraded cluster."),
+                choice("balance.mode", ClusterCare.Mode.ON)
+                        .dynamicForAll()
+                        .says(
+                                "Whether the balancer moves replicas (on), or only plans (advise, as in an upgraded cluster)."),
+                number("balance.replace.after.ms", 900_000, 0, MAX_LONG)
+                        .dynamicForAll()
+                        .says("Milliseconds after which the balancer replaces the replicas of an absent broker."),
+                number("balance.max.rate.bytes", 100_000_000, 1, MAX_LONG)
+                        .dynamicForAll()
+                        .says("Most bytes per second that a broker copies for the balancer, besides new records."),
+                number("balance.paused.until.ms", 0, 0, MAX_LONG)
+                        .dynamicForAll()
+                        .says("The end of the balancer's pause, in milliseconds since 1970."),
                 flag("auto.leader.rebalance.enable", true)
                         .says("Whether leadership returns to the first replica of a partition by itself."),
                 integer("leader.imbalance.check.interval.seconds", 300, 1, 1_000_000)

@@ -45,6 +45,11 @@ public record Moment(long timeMs, long endMs) {
         }
     }
 
+    /** Reads a length of time such as {@code 4h} or {@code 1h30m}; nothing for any other text. */
+    public static Optional<Duration> length(String text) {
+        return AGO.matcher("-" + text).matches() ? Optional.of(duration(text)) : Optional.empty();
+    }
+
     private static Moment of(Instant from, ChronoUnit precision) {
         long ms = from.toEpochMilli();
         return new Moment(ms, ms + precision.getDuration().toMillis() - 1);

@@ -1,13 +1,11 @@
 package io.tidemark.broker.api;
 
-import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -76,13 +74,5 @@ public record ClusterView(ClusterImage image, String listener, int self) {
             }
         }
         return offline;
-    }
-
-    public static Uuid uuid(TopicId id) {
-        return new Uuid(id.high(), id.low());
-    }
-
-    public static TopicId topicId(Uuid id) {
-        return new TopicId(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 }

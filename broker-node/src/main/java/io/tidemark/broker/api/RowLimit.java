@@ -15,7 +15,8 @@ public final class RowLimit {
         if (beyond <= 0) {
             return false;
         }
-        for (TopicState topic : cluster.topics().values()) {
+        // Followers fetch the hidden topics too.
+        for (TopicState topic : cluster.allTopics()) {
             beyond -= topic.partitions().size();
         }
         return beyond > 0;

@@ -119,6 +119,7 @@ public final class Broker {
                 parts.add(new CoordinatorWiring(broker, loops, quorum.link(), network, access));
         parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators));
+        parts.add(new BalanceWiring(broker, quorum.link(), partitions, storage.room()));
         parts.add(new TelemetryWiring(broker));
         parts.add(new FigureWiring(broker, partitions, coordinators.groups(), network));
         parts.add(new PageWiring(

@@ -88,7 +88,7 @@ final class CleanerThread implements Cleaner.Host {
     /** G1.64: what arrives during a back-off would take a new coordinator seconds to load. */
     private void offerLogsOfCoordinators(AllHosts hosts, long wallMs) {
         for (String topic : List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME)) {
-            hosts.post(image.get().topic(topic), host -> host.compaction().offerIfLong(cleaner, wallMs));
+            hosts.post(image.get().anyTopic(topic), host -> host.compaction().offerIfLong(cleaner, wallMs));
         }
     }
 

@@ -9,11 +9,13 @@ import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.coordinator.group.GroupSettings;
 import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.coordinator.group.SavedOffsets;
 import io.tidemark.broker.coordinator.share.GroupPersister;
 import io.tidemark.broker.coordinator.share.LogEnds;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.coordinator.transaction.Transactions;
 import io.tidemark.broker.health.CoordinatorWatch;
+import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.broker.storage.directory.Removal;
@@ -51,7 +53,9 @@ final class CoordinatorWiring implements Part {
                 new Groups.Services(
                         access.authorization().map(Authorization::plugin),
                         new GroupPersister(shares.context(), shares.states()),
-                        new LogEnds(shares.context())));
+                        new LogEnds(shares.context()),
+                        new SavedOffsets(broker.image(), link, loops.publisher()),
+                        Caller.BROKER::asking));
         this.context = TransactionWiring.context(broker, partitions, link, groups, network);
         this.transactions = new Transactions(context);
     }

@@ -15,13 +15,10 @@ import io.tidemark.broker.health.lag.UnreadQuery;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.net.relay.Reception;
 import io.tidemark.broker.partition.loop.Partitions;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Measures the lag of groups and the traffic of topics, for {@code /metrics} and for the consoles of all brokers. */
 final class FigureWiring implements Part {
@@ -34,15 +31,10 @@ final class FigureWiring implements Part {
     FigureWiring(BrokerContext broker, Partitions partitions, Groups groups, NetworkWiring network) {
         this.partitions = partitions;
         this.groups = groups;
-        Caller self = new Caller(
-                KafkaPrincipal.ANONYMOUS,
-                InetAddress.getLoopbackAddress(),
-                broker.config().listeners().interBrokerName(),
-                SecurityProtocol.PLAINTEXT);
         this.lag = new LagSampler(
                 broker.id(),
                 broker.image(),
-                new CommittedOffsets(groups, self.asking(ApiKeys.OFFSET_FETCH)),
+                new CommittedOffsets(groups, Caller.BROKER.asking(ApiKeys.OFFSET_FETCH)),
                 network.relay("lag", partitions));
         this.traffic = new TrafficMeter(partitions, charts);
     }

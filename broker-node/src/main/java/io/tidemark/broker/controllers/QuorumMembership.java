@@ -1,5 +1,6 @@
 package io.tidemark.broker.controllers;
 
+import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -19,4 +20,7 @@ public interface QuorumMembership {
      * Fails if no active controller answers in time.
      */
     CompletionStage<Map<Integer, Integer>> voterLevels();
+
+    /** Fails if no active controller answers in time. */
+    CompletionStage<BalanceReport> balance();
 }

@@ -176,6 +176,9 @@ public final class BrokerMetrics implements MetricSource {
         List<PartitionFigures> figures = new ArrayList<>();
         int neverOpened = 0;
         for (PartitionHost host : whole ? loop.hosts() : List.<PartitionHost>of()) {
+            if (host.hidden()) {
+                continue;
+            }
             PartitionFigures found = PartitionFigures.of(host, loop.now());
             if (found != null) {
                 figures.add(found);

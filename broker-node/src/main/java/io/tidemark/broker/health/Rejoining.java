@@ -20,6 +20,7 @@ public final class Rejoining {
             return 0;
         }
         int missing = (int) image.partitionsOf(brokerId).stream()
+                .filter(id -> image.topic(id.topicId()) != null)
                 .map(image::partition)
                 .filter(state ->
                         !state.isr().contains(brokerId) && !state.adding().contains(brokerId))

@@ -89,6 +89,9 @@ public final class WarningsPage implements Page {
     private PartitionWarnings ofLoop(PartitionLoop loop) {
         PartitionWarnings found = new PartitionWarnings(lagLimitMs);
         for (PartitionHost host : loop.hosts()) {
+            if (host.hidden()) {
+                continue;
+            }
             if (host.replica() != null && host.replica().leads()) {
                 found.leader(host.name().toString(), host.replica().explain(loop.now()));
             }

@@ -18,6 +18,10 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 public record Caller(KafkaPrincipal principal, InetAddress address, String listener, SecurityProtocol protocol) {
     public static final String CLIENT_ID = "tidemark-console";
 
+    /** A broker, when it asks its own coordinators. */
+    public static final Caller BROKER =
+            new Caller(KafkaPrincipal.ANONYMOUS, InetAddress.getLoopbackAddress(), "", SecurityProtocol.PLAINTEXT);
+
     /** Describes a request of this user to an authorizer or a coordinator. */
     public AuthorizableRequestContext asking(ApiKeys api) {
         return new RequestContext(

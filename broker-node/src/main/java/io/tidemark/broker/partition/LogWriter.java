@@ -191,17 +191,17 @@ final class LogWriter {
     void settings(TopicSettings newer) {
         boolean synced = newer.log().disk().synced();
         LogStore logs = partition.loop().ports().logs();
-        if (logs.synced(partition.name()) == synced) {
+        if (logs.synced(partition.claim()) == synced) {
             apply(newer);
         } else if (synced) {
-            syncAll(() -> logs.synced(partition.name(), true), () -> {
+            syncAll(() -> logs.synced(partition.claim(), true), () -> {
                 apply(newer);
                 return null;
             });
         } else {
             // Does not touch the log, so a sync in progress may go on.
             work.hold();
-            work.elsewhere(() -> logs.synced(partition.name(), false), () -> {
+            work.elsewhere(() -> logs.synced(partition.claim(), false), () -> {
                         apply(newer);
                         return null;
                     })

@@ -7,6 +7,7 @@ import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.directory.Claim;
 import io.tidemark.broker.storage.directory.RecentHighWatermarks;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.NewSegment;
@@ -15,6 +16,8 @@ import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SegmentSwap;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.HiddenName;
+import io.tidemark.model.metadata.QuorumQuery;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -33,11 +36,18 @@ final class OpenPartition {
     static final Logger LOG = LoggerFactory.getLogger(OpenPartition.class.getPackageName());
 
     private final PartitionId id;
-    private final LogName name;
+    private final Claim claim;
+    /** As in the metadata; the folder follows. */
+    private volatile LogName name;
+
     private final LoopServices loop;
     private final ReplicaSettings replicaSettings;
     private final WorkOrder work;
-    private final Tally topicTally;
+    private Tally topicTally;
+    /** The bytes that clients have written and read since the last {@link #takeLoad}. */
+    private long bytesIn;
+
+    private long bytesOut;
     private final ArrayDeque<Effect> wanted = new ArrayDeque<>(4);
     private TopicSettings settings;
     /** Null until the log is open, like the log. */
@@ -51,14 +61,20 @@ final class OpenPartition {
     private long stableOffset;
 
     OpenPartition(
-            PartitionId id, LogName name, LoopServices loop, TopicSettings settings, ReplicaSettings replicaSettings) {
+            PartitionId id,
+            LogName name,
+            Claim claim,
+            LoopServices loop,
+            TopicSettings settings,
+            ReplicaSettings replicaSettings) {
         this.id = id;
         this.name = name;
+        this.claim = claim;
         this.loop = loop;
         this.settings = settings;
         this.replicaSettings = replicaSettings;
         this.work = new WorkOrder(loop::post, task -> loop.ports().blocking().execute(task));
-        this.topicTally = loop.tally(name.topic());
+        this.topicTally = hidden() ? new Tally() : loop.tally(name.topic());
     }
 
     void opened(OpenedLog opened) {
@@ -77,12 +93,41 @@ final class OpenPartition {
     /** Counts for the topic, and for all topics together. */
     void count(Counted what, long number) {
         loop.tally().add(what, number);
-        topicTally.add(what, number);
+        countForTopic(what, number);
     }
 
     /** Counts for the topic only: the handler of a request has counted for all topics together. */
     void countForTopic(Counted what, long number) {
         topicTally.add(what, number);
+        bytesIn += what == Counted.BYTES_IN ? number : 0;
+        bytesOut += what == Counted.BYTES_OUT ? number : 0;
+    }
+
+    QuorumQuery.ReplicaLoad takeLoad(long bytes, long sinceMs) {
+        QuorumQuery.ReplicaLoad load =
+                new QuorumQuery.ReplicaLoad(id, bytes, 1_000 * bytesIn / sinceMs, 1_000 * bytesOut / sinceMs);
+        bytesIn = 0;
+        bytesOut = 0;
+        return load;
+    }
+
+    Claim claim() {
+        return claim;
+    }
+
+    void rename(LogName other) {
+        name = other;
+        topicTally = hidden() ? new Tally() : loop.tally(other.topic());
+        loop.ports()
+                .logs()
+                .rename(
+                        claim,
+                        other,
+                        task -> loop.post(() -> loop.ports().blocking().execute(task)));
+    }
+
+    boolean hidden() {
+        return HiddenName.is(name.topic());
     }
 
     PartitionId id() {

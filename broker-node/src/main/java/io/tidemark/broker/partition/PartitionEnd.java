@@ -8,7 +8,6 @@ import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.io.DamagedLogException;
-import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.SegmentLog;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +27,7 @@ final class PartitionEnd {
     }
 
     private final OpenPartition partition;
-    private final LogName name;
+
     private final LoopServices loop;
     private final WorkOrder work;
     private final LogWriter writer;
@@ -49,7 +48,7 @@ final class PartitionEnd {
             CoordinatorAccess coordinator,
             FollowingPartition following) {
         this.partition = partition;
-        this.name = partition.name();
+
         this.loop = partition.loop();
         this.work = partition.work();
         this.writer = writer;
@@ -74,13 +73,13 @@ final class PartitionEnd {
         if (work.stopped()) {
             return;
         }
-        LOG.error("[{}] failed and is out of service on this broker until it is restarted", name, problem);
+        LOG.error("[{}] failed and is out of service on this broker until it is restarted", partition.name(), problem);
         work.stop();
         partition.wantNothing();
         outOfService = problem.toString();
         loop.rosterChanged();
         if (problem instanceof IOException disk && !(problem instanceof DamagedLogException)) {
-            loop.ports().logs().failed(name, disk);
+            loop.ports().logs().failed(partition.name(), disk);
         } else if (stage == Stage.HERE) {
             report(problem);
         }
@@ -121,12 +120,13 @@ final class PartitionEnd {
     CompletableFuture<Boolean> remove(Removal removal) {
         stage = stage == Stage.GONE ? stage : Stage.REMOVED;
         loop.ports().failures().over(partition.id());
+        loop.ports().logs().leaves(partition.claim());
         work.add(new Leaving() {
             @Override
             public void end() {
                 SegmentLog log = partition.log();
-                work.pause(() -> loop.ports().logs().remove(name, partition.id(), log, removal), () -> {
-                    loop.log(name, removal.inWords());
+                work.pause(() -> loop.ports().logs().remove(partition.claim(), log, removal), () -> {
+                    loop.log(partition.name(), removal.inWords());
                     work.stop();
                     whenGone.complete(true);
                     return null;
@@ -148,11 +148,11 @@ final class PartitionEnd {
         }
         stage = Stage.GONE;
         SegmentLog log = partition.log();
-        work.last(() -> loop.ports().logs().remove(name, partition.id(), log, removal), problem -> {
+        work.last(() -> loop.ports().logs().remove(partition.claim(), log, removal), problem -> {
             if (problem == null) {
-                LOG.info("[{}] {} (it was out of service)", name, removal.inWords());
+                LOG.info("[{}] {} (it was out of service)", partition.name(), removal.inWords());
             } else {
-                LOG.error("[{}] cannot be removed", name, problem);
+                LOG.error("[{}] cannot be removed", partition.name(), problem);
             }
             whenGone.complete(problem == null);
         });

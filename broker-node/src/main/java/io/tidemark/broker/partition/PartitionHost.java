@@ -5,6 +5,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.directory.Claim;
 import io.tidemark.broker.storage.directory.LogStore;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.LogName;
@@ -14,6 +15,7 @@ import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.QuorumQuery;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
@@ -92,7 +94,8 @@ public final class PartitionHost {
             TopicSettings settings,
             ReplicaSettings replicaSettings,
             OpenedLog opened) {
-        PartitionHost host = new PartitionHost(new OpenPartition(id, name, loop, settings, replicaSettings));
+        PartitionHost host = new PartitionHost(
+                new OpenPartition(id, name, loop.ports().logs().found(name, id), loop, settings, replicaSettings));
         host.partition.opened(opened);
         return host;
     }
@@ -100,7 +103,7 @@ public final class PartitionHost {
     /** Hosts a partition that is new on this broker. All work waits until its log has been created. */
     public static PartitionHost create(
             PartitionId id, LogName name, LoopServices loop, TopicSettings settings, ReplicaSettings replicaSettings) {
-        OpenPartition partition = new OpenPartition(id, name, loop, settings, replicaSettings);
+        OpenPartition partition = new OpenPartition(id, name, new Claim(name, id), loop, settings, replicaSettings);
         PartitionHost host = new PartitionHost(partition);
         LogStore logs = loop.ports().logs();
         OpenedLog[] opened = new OpenedLog[1];
@@ -108,7 +111,7 @@ public final class PartitionHost {
         LogCreations creations = loop.creations();
         WorkOrder.Blocking create = () -> {
             try {
-                opened[0] = logs.create(name, id, settings.log());
+                opened[0] = logs.create(partition.claim(), settings.log());
             } finally {
                 loop.post(creations::ended);
             }
@@ -117,7 +120,7 @@ public final class PartitionHost {
             partition.opened(opened[0]);
             return null;
         });
-        logs.whenFree(name, id, () -> loop.post(() -> creations.add(begin)));
+        logs.whenFree(partition.claim(), () -> loop.post(() -> creations.add(begin)));
         return host;
     }
 
@@ -137,6 +140,16 @@ public final class PartitionHost {
 
     public LogName name() {
         return partition.name();
+    }
+
+    /** True if the topic was deleted, and can be restored. */
+    public boolean hidden() {
+        return partition.hidden();
+    }
+
+    /** Returns the size, and the rates of the {@code sinceMs} that have passed since the last call. */
+    public QuorumQuery.ReplicaLoad takeLoad(long sinceMs) {
+        return partition.takeLoad(sizeInBytes(), sinceMs);
     }
 
     /** May be called on any thread. */
@@ -247,6 +260,13 @@ public final class PartitionHost {
     }
 
     // ---- events ----
+
+    /** Follows a deletion or a restore of the topic at once, also while the partition waits or has failed. */
+    public void name(LogName name) {
+        if (!name.equals(name())) {
+            partition.rename(name);
+        }
+    }
 
     /** Passes an event to the replica, after the work that is already waiting. */
     public void receive(ReplicaEvent event) {

@@ -242,6 +242,11 @@ final class Read extends Work {
 
     /** R4.23: the quota that limits this read, null if none does. */
     private ReplicationQuota quotaFor(ReadVerdict.Allowed allowed) {
+        if (allowed.mayWait()
+                && fetch instanceof Fetch.OfFollower follower
+                && partition.replica().state().isMovingTo(follower.replicaId())) {
+            return partition.loop().ports().quotas().movesOut();
+        }
         return allowed.mayWait()
                         && partition
                                 .settings()

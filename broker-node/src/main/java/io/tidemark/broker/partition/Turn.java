@@ -322,7 +322,7 @@ public final class Turn implements WorkOrder.Owner {
             work.pause(() -> log.cleaned().copies(store.settlement()), () -> null);
         } else if (effect instanceof Effect.SetAside aside) {
             work.pause(
-                    () -> loop.ports().logs().setAside(partition.name(), log, aside.offset(), aside.reason()),
+                    () -> loop.ports().logs().setAside(partition.claim(), log, aside.offset(), aside.reason()),
                     () -> null);
         } else if (effect instanceof Effect.Truncate cut) {
             truncate(log.cleaned().completeEnd(cut.offset()), () -> log.truncateTo(cut.offset()));

@@ -52,7 +52,7 @@ record BrokerApi(Sources sources) {
             TrafficMeter.Traffic traffic) {}
 
     /** @param load null if the broker does not answer */
-    record Row(Standing broker, Load load) {}
+    record Row(Standing broker, Load load, boolean retiring) {}
 
     record Nodes(List<Row> brokers, List<ControllerWatch.Member> controllers, int metadataLevel) {}
 
@@ -66,7 +66,8 @@ record BrokerApi(Sources sources) {
                         user.image().topics().values(),
                         user.caller().listener())
                 .stream()
-                .map(broker -> new Row(broker, loads.get(broker.id())))
+                .map(broker -> new Row(
+                        broker, loads.get(broker.id()), user.image().retiring().contains(broker.id())))
                 .toList();
         return new Nodes(rows, sources.controllers().members(), user.image().level());
     }

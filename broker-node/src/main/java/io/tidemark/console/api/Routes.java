@@ -2,6 +2,7 @@ package io.tidemark.console.api;
 
 import com.google.common.collect.Lists;
 import io.tidemark.console.cluster.Backend;
+import io.tidemark.console.cluster.OwnResources;
 import io.tidemark.console.cluster.Past;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Refusal;
@@ -45,7 +46,16 @@ public final class Routes {
         get("charts", Kind.PAGE, charts::ofBrokers);
         get("brokers", Kind.PAGE, new BrokerApi(sources)::nodes);
         get("brokers/*/settings", Kind.PAGE, settings::ofBroker);
-        get("balance", Kind.PAGE, new BalanceApi(sources)::balance);
+
+        BalanceApi balance = new BalanceApi(sources);
+        get("balance", Kind.PAGE, balance::balance);
+        get("balance/plan", Kind.HISTORY, balance::plan);
+        change("POST", "brokers/*/retirement", balance::retire);
+        change("DELETE", "brokers/*/retirement", balance::keep);
+
+        DeletedApi deleted = new DeletedApi(new OwnResources(sources.kafka()));
+        get("deleted", Kind.PAGE, deleted::list);
+        change("POST", "deleted/*/restore", deleted::restore);
 
         TopicApi topics = new TopicApi(sources);
         TopicChanges changes = new TopicChanges(sources.kafka());

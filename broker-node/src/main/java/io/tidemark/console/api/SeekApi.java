@@ -3,7 +3,6 @@ package io.tidemark.console.api;
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.health.lag.GroupLag;
 import io.tidemark.console.cluster.KafkaCalls;
@@ -12,6 +11,7 @@ import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import io.tidemark.node.Position;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -157,7 +157,7 @@ record SeekApi(Sources sources) {
             OffsetCommitRequestData data = new OffsetCommitRequestData().setGroupId(group.id());
             byTopic.forEach(some -> data.topics()
                     .add(new OffsetCommitRequestTopic()
-                            .setTopicId(ClusterView.uuid(some.get(0).topic().id()))
+                            .setTopicId(KafkaIds.uuid(some.get(0).topic().id()))
                             .setPartitions(some.stream()
                                     .map(move -> new OffsetCommitRequestPartition()
                                             .setPartitionIndex(move.partition())

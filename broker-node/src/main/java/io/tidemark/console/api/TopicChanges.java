@@ -2,13 +2,13 @@ package io.tidemark.console.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.console.cluster.KafkaCalls;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -106,7 +106,7 @@ record TopicChanges(KafkaCalls kafka) {
         ProduceRequestData data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(KafkaCalls.CHANGE_MS);
         data.topicData()
                 .add(new TopicProduceData()
-                        .setTopicId(ClusterView.uuid(topic.id()))
+                        .setTopicId(KafkaIds.uuid(topic.id()))
                         .setPartitionData(List.of(
                                 new PartitionProduceData().setIndex(partition).setRecords(batch))));
         PartitionProduceResponse row = kafka.change(

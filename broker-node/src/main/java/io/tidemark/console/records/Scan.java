@@ -1,10 +1,10 @@
 package io.tidemark.console.records;
 
 import com.google.common.collect.Lists;
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.console.cluster.KafkaCalls;
 import io.tidemark.console.cluster.OffsetLookup;
 import io.tidemark.console.http.Refusal;
+import io.tidemark.node.KafkaIds;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -126,7 +126,7 @@ public final class Scan {
 
     private void fetch(List<Place> some) {
         FetchRequestData.FetchTopic rows = new FetchRequestData.FetchTopic()
-                .setTopicId(ClusterView.uuid(source.topic().id()));
+                .setTopicId(KafkaIds.uuid(source.topic().id()));
         some.forEach(place -> rows.partitions()
                 .add(new FetchRequestData.FetchPartition()
                         .setPartition(place.partition)

@@ -97,6 +97,12 @@ public final class ChangeCause {
     }
 
     private static boolean asksFor(Fault fault, Change change) {
+        if (fault.action() == Action.BALANCE) {
+            // A replica that leaves the ISR and stays assigned is no part of a move.
+            return change.timeMs() <= fault.endMs()
+                    && (change.kind().equals("MoveReplicas")
+                            || !change.before().replicas().equals(change.after().replicas()));
+        }
         boolean same = fault.partition().equals(change.partition().toString())
                 || fault.partition().equals(change.partition().topic());
         if (!same) {

@@ -45,6 +45,11 @@ public enum Action {
     CONFIGURE("configure", Nodes.NONE, "changes a topic's configuration", "topic", "set"),
     REASSIGN("reassign", Nodes.NONE, "moves a partition to other replicas", "partition", "to"),
     ELECT("elect", Nodes.NONE, "starts an election, preferred or unclean", "partition", "type"),
+    JOIN("join", Nodes.NEEDED, "starts a broker that the cluster lacks until this step"),
+    BALLAST("ballast", Nodes.NONE, "fills a further topic, so that moves have something to copy", "mb"),
+    BALANCE("balance", Nodes.NONE, "unpins all partitions, and lets the balancer act until it is done"),
+    DELETE_TOPIC("delete-topic", Nodes.NONE, "deletes a topic", "topic"),
+    RESTORE_TOPIC("restore-topic", Nodes.NONE, "restores it", "topic"),
     HOLD_TRANSACTION("hold-transaction", Nodes.NONE, "a processor leaves its next transaction open", "processor"),
     COMMIT_TRANSACTION("commit-transaction", Nodes.NONE, "it commits the held transaction, and waits", "processor"),
     ABORT_TRANSACTION("abort-transaction", Nodes.NONE, "it aborts the held transaction, and waits", "processor"),
@@ -131,6 +136,16 @@ public enum Action {
     /** True if the action deletes or damages data that a node has stored. */
     public boolean destroys() {
         return this == WIPE || this == DELETE_FILE || this == CORRUPT_FILE;
+    }
+
+    /** True if the action only sets the scene, and is no fault. */
+    public boolean prepares() {
+        return this == NOTE || this == JOIN || this == BALLAST;
+    }
+
+    /** True if the action belongs to the balancer or to undo, and so to a cluster of Tidemark that the drill has started. */
+    public boolean tends() {
+        return this == JOIN || this == BALLAST || this == BALANCE || this == DELETE_TOPIC || this == RESTORE_TOPIC;
     }
 
     /** True if the action changes certificates or ACLs. */

@@ -120,6 +120,14 @@ final class StepReader {
             throw item.wrong("a controller has no cable to the brokers; from: all takes every cable that a node has");
         }
         boolean byId = node.matches("[0-9]+");
+        if (action == Action.JOIN
+                && (!byId
+                        || controllers
+                        || cluster.topics().stream()
+                                .flatMap(topic -> topic.assignment().stream())
+                                .anyMatch(replicas -> replicas.contains(Integer.valueOf(node))))) {
+            throw item.wrong("join needs the id of a broker that is in no topic's assignment");
+        }
         if (action == Action.SLOW_DISK && !byId && controllers) {
             throw item.wrong("slow-disk is for brokers, and for a controller that is named by its id");
         }
@@ -246,6 +254,9 @@ final class StepReader {
             }
             case "size" -> {
                 return Long.toString(value.number(0, 100));
+            }
+            case "mb" -> {
+                return Long.toString(value.number(1, 100_000));
             }
             case "within", "for" -> {
                 return Long.toString(value.durationMs());

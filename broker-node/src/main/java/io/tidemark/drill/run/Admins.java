@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -327,6 +328,11 @@ final class Admins implements AutoCloseable {
                 () -> get(admin.alterPartitionReassignments(
                                 Map.of(partition, Optional.of(new NewPartitionReassignment(replicas))))
                         .all()));
+    }
+
+    /** Sends any other request, once. */
+    <T> T ask(Function<Admin, KafkaFuture<T>> request) {
+        return get(request.apply(admin));
     }
 
     boolean moves(TopicPartition partition) {

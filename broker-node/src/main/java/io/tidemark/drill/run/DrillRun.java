@@ -70,6 +70,7 @@ final class DrillRun {
                 Sampler sampler = new Sampler(cluster.bootstrap(), partitions)) {
             admins.awaitBrokers(cluster.brokers().size());
             version = cluster.version();
+            new Tending(cluster, admins).prepare(drill.steps());
             Load load = new Load(
                     cluster.bootstrap(), partitions, drill.workload(), "drill-" + drill.name() + "-" + startMs);
             Conditions conditions = new Conditions(cluster.bootstrap(), admins, load, partitions);
@@ -357,6 +358,11 @@ final class DrillRun {
 
     /** Throws DrillException, before anything is changed, if a running cluster does not have what the drill needs. */
     static void checkFits(Drill drill, DrillCluster cluster) {
+        if ((cluster.isKafka() || !cluster.isOwn())
+                && drill.steps().stream().anyMatch(step -> step.action().tends())) {
+            throw new DrillException(
+                    "this drill uses the balancer or undo, which it does only in a Tidemark cluster of its own");
+        }
         if (cluster.isOwn()) {
             return;
         }

@@ -114,7 +114,7 @@ final class FaultInjector {
         }
         String words = step.words() + (step.node().matches("[0-9, ]*") ? "" : " (" + ids(nodes) + ")");
         tell.accept(words);
-        boolean isFault = !step.action().undoes() && step.action() != Action.NOTE;
+        boolean isFault = !step.action().undoes() && !step.action().prepares();
         Set<Integer> affected = isFault ? faults.begin(step.action(), nodes, about(step), words) : Set.of();
         try {
             act(step, nodes);
@@ -260,6 +260,14 @@ final class FaultInjector {
             case RENEW_CERTIFICATE -> renew(nodes);
             case ROTATE_CERTIFICATES -> security.keepRotating();
             case CHANGE_ACLS -> security.keepChangingAcls(step.argument("topic"));
+            case JOIN -> {
+                start(nodes);
+                absent.removeAll(nodes);
+            }
+            case BALLAST -> new Tending(cluster, admins).ballast(step.number("mb"));
+            case BALANCE -> tell.accept(new Tending(cluster, admins).balance(this::letFaultsEnd));
+            case DELETE_TOPIC -> admins.delete(List.of(step.argument("topic")));
+            case RESTORE_TOPIC -> new Tending(cluster, admins).restore(step.argument("topic"));
             case CONFIGURE -> admins.configure(step.argument("topic"), settings(step.argument("set")));
             case REASSIGN -> admins.reassign(partition(step.argument("partition")), replicas(step));
             case ELECT ->

@@ -30,10 +30,16 @@ final class MetadataLog {
                     + (ended.err() + ended.out()).strip());
         }
         List<Change> changes = new ArrayList<>();
+        boolean deleted = false;
         for (String line : ended.out().lines().toList()) {
             JsonNode row = Tool.json(line);
             JsonNode after = row.path("after");
             if (after.isObject()) {
+                if (deleted && !row.path("cause").path("kind").asText().equals("RestoreTopic")) {
+                    // The changes so far belong to another topic of the same name.
+                    changes.clear();
+                }
+                deleted = false;
                 changes.add(new Change(
                         row.path("index").asLong(-1),
                         row.path("timestampMs").asLong(),
@@ -43,11 +49,10 @@ final class MetadataLog {
                         row.path("cause").path("kind").asText(""),
                         row.path("text").asText()));
             } else if (row.path("before").isObject()) {
-                // The topic was deleted: the changes so far belong to another topic of the same name.
-                changes.clear();
+                deleted = true;
             }
         }
-        return changes;
+        return deleted ? List.of() : changes;
     }
 
     /** Returns the elections of an active controller after the entry with this index. */

@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,8 +118,8 @@ class EveryVersionTest {
                 bodies.add(metadata(version, version == 0 ? List.of() : null));
                 bodies.add(metadata(version, List.of(named("t"), named("missing"), named("no/good"))));
                 if (version >= 12) {
-                    bodies.add(metadata(
-                            version, List.of(identified(ClusterView.uuid(TOPIC)), identified(new Uuid(1, 99)))));
+                    bodies.add(
+                            metadata(version, List.of(identified(KafkaIds.uuid(TOPIC)), identified(new Uuid(1, 99)))));
                 }
             }
             case DESCRIBE_CLUSTER -> {

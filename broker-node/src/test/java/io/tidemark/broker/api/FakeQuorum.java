@@ -5,6 +5,7 @@ import io.tidemark.broker.controllers.QuorumMembership;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Endpoint;
@@ -272,5 +273,10 @@ public final class FakeQuorum implements QuorumPort, QuorumMembership, MetadataW
 
     private static Result failed(String name, TopicId id, ErrorCode error) {
         return new Result(name, id, -1, -1, error, "refused: " + error);
+    }
+
+    @Override
+    public CompletionStage<BalanceReport> balance() {
+        return CompletableFuture.failedFuture(new IllegalStateException("no controller answers"));
     }
 }

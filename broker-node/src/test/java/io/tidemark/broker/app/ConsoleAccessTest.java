@@ -11,6 +11,7 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.tidemark.console.api.Routes;
 import io.tidemark.console.cluster.Backend;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -32,11 +34,18 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
@@ -77,6 +86,7 @@ class ConsoleAccessTest {
                             "cluster",
                             "cluster/status",
                             "find",
+                            "deleted",
                             "topics",
                             "groups"),
                     reads(
@@ -86,6 +96,7 @@ class ConsoleAccessTest {
                             "charts",
                             "brokers",
                             "balance",
+                            "balance/plan",
                             "history",
                             "history/outline",
                             "state",
@@ -147,6 +158,12 @@ class ConsoleAccessTest {
                                             .all()
                                             .get())))
             .toList();
+
+    /** Kafka has no equivalent of these; they have tests of their own. */
+    private static final List<Row> OWN = List.of(
+            new Row("POST", "brokers/9/retirement", "{'confirm':'9'}", null),
+            new Row("DELETE", "brokers/9/retirement", "{}", null),
+            new Row("POST", "deleted/ID/restore", "", null));
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
@@ -217,7 +234,8 @@ class ConsoleAccessTest {
         ConsoleClient stranger = cluster.console(1);
         assertThat(routes()).allSatisfy(route -> {
             String pattern = route.method() + " " + route.path().replace("*", "\\w+");
-            assertThat(TABLE).anyMatch(row -> (row.method() + " " + row.path()).matches(pattern + "(\\?.*)?"));
+            assertThat(Iterables.concat(TABLE, OWN))
+                    .anyMatch(row -> (row.method() + " " + row.path()).matches(pattern + "(\\?.*)?"));
             assertThat(manual).containsPattern("`" + pattern + "`");
             assertThat(stranger.call(route.method(), route.path(), "{}").status())
                     .isEqualTo(401);
@@ -326,5 +344,43 @@ class ConsoleAccessTest {
                         .call("GET", "login", "")
                         .text())
                 .contains("https://");
+    }
+
+    @Test
+    void retiringNeedsAlterOnTheCluster() throws Exception {
+        for (Row row : OWN.subList(0, 2)) {
+            assertThat(USERS.get("watcher")
+                            .call(row.method(), row.path(), row.body())
+                            .status())
+                    .isEqualTo(403);
+            assertThat(USERS.get("admin")
+                            .call(row.method(), row.path(), row.body())
+                            .text())
+                    .contains("broker 9 is not registered");
+        }
+    }
+
+    @Test
+    void onlyTheUserWhoDeletedATopicRestoresItAndOnlyUnderItsName() throws Exception {
+        Function<String, AclBinding> all = user -> new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "team", PatternType.PREFIXED),
+                new AccessControlEntry("User:" + user, "*", AclOperation.ALL, AclPermissionType.ALLOW));
+        ConsoleClient owner = cluster.addUser("owner", all.apply("owner"));
+        ConsoleClient colleague = cluster.addUser("colleague", all.apply("colleague"));
+        cluster.topic("team", 1);
+        String path = "deleted/" + cluster.brokers.image().topic("team").id() + "/restore";
+        owner.call("DELETE", "topics/team", "{'confirm':'team'}");
+        assertThat(colleague.get("deleted").toString()).contains("User:owner");
+        assertThat(USERS.get("nobody").get("deleted").toString()).doesNotContain("team");
+        assertThat(List.of(
+                        USERS.get("nobody").call("POST", path, "{'name':'team'}"),
+                        colleague.call("POST", path, "{'name':'team'}"),
+                        owner.call("POST", path, "{'name':'team2'}"),
+                        owner.call("POST", path, "{'name':'team','confirm':'team'}"),
+                        owner.call("POST", path, "{'name':'team'}")))
+                .map(ConsoleClient.Answer::status)
+                .containsExactly(404, 403, 403, 403, 200);
+        owner.call("DELETE", "topics/team", "{'confirm':'team'}");
+        cluster.brokers.awaitSameMetadata();
     }
 }

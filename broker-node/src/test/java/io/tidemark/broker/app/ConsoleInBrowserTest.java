@@ -189,6 +189,8 @@ class ConsoleInBrowserTest {
                 .shows("7200000", "2 h");
         browser.click("Delete").type("confirm", "notes\n").shows("deleted the topic notes");
         assertThat(cluster.brokers.image().topic("notes")).isNull();
+        browser.shows("Deleted topics").click("Restore").type("name", "notes\n").shows("restored the topic notes");
+        browser.click("Delete").type("confirm", "notes\n").shows("deleted the topic notes");
     }
 
     private void textsStayText() throws Exception {

@@ -3,8 +3,8 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.node.KafkaIds;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ class ProtectedTopicTest {
                 assertThat(settings.get(Protection.KEY).value()).isEqualTo("true");
                 assertThat(List.<Future<?>>of(
                                 admin.deleteTopics(List.of(topic)).all(),
-                                admin.deleteTopics(TopicCollection.ofTopicIds(List.of(ClusterView.uuid(
+                                admin.deleteTopics(TopicCollection.ofTopicIds(List.of(KafkaIds.uuid(
                                                 cluster.image().topic(topic).id()))))
                                         .all(),
                                 admin.deleteRecords(

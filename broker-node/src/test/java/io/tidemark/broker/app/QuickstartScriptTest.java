@@ -8,9 +8,11 @@ import io.tidemark.quorum.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,9 +58,19 @@ class QuickstartScriptTest {
         for (String command : readme.subList(1, readme.size() - 1)) {
             assertThat(succeeds(command)).as(command).doesNotContain("stopped ");
         }
+        succeeds("scripts/tidemark topic grow t --partitions 12");
         paste("docs/operating/brokers.md", "## Add a broker", "## Retire a broker", "19095");
         succeeds("scripts/cluster.sh wait-healthy");
-        assertThat(succeeds("scripts/kafka.sh topics --describe --topic t")).containsPattern("Replicas: [0-9,]*4");
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(succeeds("scripts/kafka.sh topics --describe --topic t"))
+                        .containsPattern("Replicas: [0-9,]*4"));
+        assertThat(succeeds(Page.read(ROOT.resolve("docs/operating/brokers.md"))
+                        .commandsUnder("Retire a broker")
+                        .get(0)))
+                .contains("broker 4 is retired");
+        succeeds("scripts/cluster.sh wait-healthy");
+        assertThat(succeeds("scripts/tidemark balance")).doesNotContain("\n4 ");
         paste("docs/operating/controllers.md", "For example, controller 104", "If the new controller", "19104");
         assertThat(succeeds("scripts/cluster.sh quorum members"))
                 .contains("\n104 ", "tolerates the loss of 1 more")

@@ -2,6 +2,9 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.node.OwnAdmin;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +44,12 @@ class StrayLogTest {
 
     private void delete() throws Exception {
         try (Admin admin = GroupClients.admin(cluster)) {
+            TopicId id = cluster.image().topic("orders").id();
             admin.deleteTopics(List.of("orders")).all().get();
+            cluster.awaitSameMetadata();
+            new OwnAdmin(admin)
+                    .order(OwnResource.DELETED, OwnResource.PURGE, id)
+                    .get();
         }
     }
 

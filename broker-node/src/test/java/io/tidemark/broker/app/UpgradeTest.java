@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
+import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.node.OwnAdmin;
 import io.tidemark.released.Release;
 import io.tidemark.tls.Certificates;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -102,6 +105,14 @@ class UpgradeTest {
                 queues.seek(UpgradeLoad.PLAIN, 0);
                 assertThat(queues.workOff(UpgradeLoad.PLAIN, 1).get(0).offset()).isZero();
                 erasure.awaitRemoval();
+                OwnAdmin own = new OwnAdmin(upgrade.admin);
+                assertThat(own.describe(OwnResource.BALANCE).get()).contains("\"mode\":\"advise\"");
+                upgrade.admin
+                        .createTopics(List.of(new NewTopic("erased", 1, (short) 1)))
+                        .all()
+                        .get();
+                upgrade.admin.deleteTopics(List.of("erased")).all().get();
+                assertThat(own.describe(OwnResource.DELETED).get()).isEqualTo("[]");
                 load.whilePaused(upgrade::checkReplicas);
                 assertThat(load.acked(UpgradeLoad.PLAIN)).hasSizeGreaterThan(1000);
             }
@@ -141,6 +152,8 @@ class UpgradeTest {
                 .hasMessageContaining("tidemark.metadata.level=4");
         assertThatThrownBy(() -> new QueueClients(admin, Map.of())
                         .set(ConfigResource.Type.TOPIC, UpgradeLoad.PLAIN, Protection.KEY, "true"))
+                .hasMessageContaining("tidemark.metadata.level=4");
+        assertThatThrownBy(new OwnAdmin(admin).order(OwnResource.BALANCE, OwnResource.RETIRE, 1)::get)
                 .hasMessageContaining("tidemark.metadata.level=4");
         assertThat(admin.listTopics(new ListTopicsOptions().listInternal(true))
                         .names()

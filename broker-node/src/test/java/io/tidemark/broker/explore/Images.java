@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Numbers the states of the metadata. {@link Controller#decide} and the metadata fold are executed once for each state
@@ -47,7 +48,15 @@ final class Images {
      * directory.
      */
     private static final DecideContext CONTEXT = new DecideContext(
-            new WallTime(0), new MonoTime(0), 1, id -> true, id -> false, id -> false, OutOfService.NONE, SETTINGS);
+            new WallTime(0),
+            new MonoTime(0),
+            1,
+            id -> true,
+            id -> false,
+            id -> false,
+            OutOfService.NONE,
+            Set.of(),
+            SETTINGS);
 
     /**
      * Identifies an image. The index belongs to it, because it determines which entries a broker has still to apply.

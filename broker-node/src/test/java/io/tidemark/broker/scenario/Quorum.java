@@ -17,6 +17,7 @@ import io.tidemark.quorum.core.Decision;
 import io.tidemark.quorum.core.OutOfService;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Simulates the controllers: real decisions, over an ordered log whose entries are committed at once. */
@@ -77,6 +78,7 @@ final class Quorum {
                 id -> false,
                 id -> false,
                 OutOfService.NONE,
+                Set.of(),
                 new ControllerSettings(CLUSTER_ID, 1, 3));
         Decision decision = Controller.decide(seen, command, context);
         boolean effective = append(seen, index, decision.cause(), decision.records(), decision.reply());

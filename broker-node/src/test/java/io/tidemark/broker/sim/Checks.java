@@ -39,6 +39,7 @@ final class Checks implements Controllers.Observer {
     private final Simulation sim;
     private final Map<PartitionHost, Outline> outlines = new IdentityHashMap<>();
     private final MetadataChecks metadata = new MetadataChecks();
+    final CareChecks care = new CareChecks();
     private final ReplicaChecks replicas;
     private final RestoreChecks restores;
     private final Map<PartitionId, PartitionHistory> histories = new TreeMap<>();
@@ -109,6 +110,10 @@ final class Checks implements Controllers.Observer {
         for (PartitionHost host : loop.hosts()) {
             before.put(host, ReplicaChecks.Before.of(host, !sim.brief()));
         }
+        // A leader that was removed while it was paused still works off the fetches that came before.
+        loop.leaving().stream()
+                .filter(host -> host.replica() != null && host.replica().leads())
+                .forEach(host -> before.put(host, ReplicaChecks.Before.of(host, !sim.brief())));
     }
 
     void afterTurn(Process process, PartitionLoop loop) {
@@ -183,6 +188,9 @@ final class Checks implements Controllers.Observer {
                                 entry.cause().reason(),
                                 effective);
                 topics(imageBefore, after);
+                if (effective) {
+                    care.applied(imageBefore, after, entry);
+                }
                 metadata.changed(imageBefore, after).forEach(id -> committed(after.partition(id)));
                 if (entry.cause().reason().contains(" is slow: ")) {
                     metadata.changed(imageBefore, after)
@@ -222,14 +230,14 @@ final class Checks implements Controllers.Observer {
     }
 
     private void topics(ClusterImage imageBefore, ClusterImage after) {
-        for (TopicState topic : imageBefore.topics().values()) {
-            if (after.topic(topic.id()) == null) {
+        for (TopicState topic : imageBefore.allTopics()) {
+            if (after.anyTopic(topic.id()) == null) {
                 sim.trace().note("topic deleted", topic.name());
                 topic.partitions().forEach(state -> history(state.id()).delete());
             }
         }
         for (TopicState topic : after.topics().values()) {
-            if (imageBefore.topic(topic.id()) == null) {
+            if (imageBefore.anyTopic(topic.id()) == null) {
                 sim.topicCreated(topic);
             }
         }

@@ -97,7 +97,7 @@ final class CompactionChecks {
             return new Gone(0, 0);
         }
         Log log = new Log(machine.id(), host, transactions);
-        Path directory = Path.of(host.name().toString());
+        Path directory = machine.folder(host);
         for (String name : new TreeSet<>(machine.names(directory))) {
             Path file = directory.resolve(name);
             if (name.endsWith(".log")) {

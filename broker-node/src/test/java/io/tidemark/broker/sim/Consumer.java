@@ -3,6 +3,7 @@ package io.tidemark.broker.sim;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -101,7 +102,10 @@ final class Consumer {
                 return;
             }
             List<Path> rottenBefore = rotten(there);
+            ClusterImage before = there.image();
             there.serve(with.loop(there), request, response -> {
+                CareChecks.served(before, there.image(), partition, (FetchResponse) response)
+                        .ifPresent(sim.checks()::breached);
                 AbstractResponse inMemory = SimLink.inMemory(response);
                 boolean flippedMeanwhile = !rottenBefore.containsAll(rotten(there));
                 sim.queue()

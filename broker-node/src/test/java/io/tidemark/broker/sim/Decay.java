@@ -3,6 +3,7 @@ package io.tidemark.broker.sim;
 import io.tidemark.broker.core.replica.Explanation;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.SealedSegment;
 import io.tidemark.broker.storage.scrub.Scrubber;
 import java.nio.ByteBuffer;
@@ -34,7 +35,7 @@ record Decay(Simulation sim, Machine machine, Chance chance, Scrubber scrubber) 
                 .segments();
         if (sim.faultsGoOn() && sealed.size() > 1 && chance.oneIn(6)) {
             SealedSegment segment = sealed.get(chance.between(0, sealed.size() - 2));
-            Path file = file(host, segment);
+            Path file = file(machine, host, segment);
             if (machine.disk().exists(file)
                     && damage == null
                     && IntStream.rangeClosed(1, sim.profile().brokers())
@@ -51,7 +52,9 @@ record Decay(Simulation sim, Machine machine, Chance chance, Scrubber scrubber) 
     /** G3.10: above this offset, recovery takes a flipped bit for a write that was cut short. */
     private long storedRecoveryPoint(PartitionHost host) {
         ByteBuffer file = machine.file(Path.of("recovery-point-offset-checkpoint"));
-        String prefix = host.name().topic() + " " + host.name().partition() + " ";
+        String prefix =
+                LogName.parse(machine.folder(host).toString()).orElseThrow().topic() + " "
+                        + host.name().partition() + " ";
         return file == null
                 ? 0
                 : StandardCharsets.UTF_8
@@ -65,7 +68,7 @@ record Decay(Simulation sim, Machine machine, Chance chance, Scrubber scrubber) 
 
     /** Returns the files of the log that have a flipped bit. */
     static List<Path> rotten(Machine machine, PartitionHost host) {
-        Path directory = Path.of(host.name().toString());
+        Path directory = machine.folder(host);
         return machine.names(directory).stream()
                 .filter(name -> name.endsWith(".log"))
                 .map(Machine.ROOT.resolve(directory)::resolve)
@@ -78,10 +81,10 @@ record Decay(Simulation sim, Machine machine, Chance chance, Scrubber scrubber) 
         return host.replica().damage() != null
                 || host.log().sealed(Long.MAX_VALUE).segments().stream()
                         .anyMatch(segment -> segment.base() >= host.replica().logStart()
-                                && machine.disk().isRotten(file(host, segment)));
+                                && machine.disk().isRotten(file(machine, host, segment)));
     }
 
-    private static Path file(PartitionHost host, SealedSegment segment) {
-        return Machine.ROOT.resolve(host.name().toString()).resolve(String.format("%020d.log", segment.base()));
+    private static Path file(Machine machine, PartitionHost host, SealedSegment segment) {
+        return Machine.ROOT.resolve(machine.folder(host)).resolve(String.format("%020d.log", segment.base()));
     }
 }

@@ -36,7 +36,7 @@ final class FaultAtlas {
         }
         ClusterImage image = sim.controllers().newest();
         suspects.keySet().removeIf(other -> registeredSince(image, other));
-        for (TopicState topic : image.topics().values()) {
+        for (TopicState topic : image.allTopics()) {
             for (PartitionState state : topic.partitions()) {
                 if (!state.replicas().contains(broker) || topic.name().equals(TransactionalWork.SINGLE)) {
                     continue;
@@ -76,7 +76,7 @@ final class FaultAtlas {
      * that partition may need its ELR.
      */
     boolean mayChangeMinIsr() {
-        for (TopicState topic : sim.controllers().newest().topics().values()) {
+        for (TopicState topic : sim.controllers().newest().allTopics()) {
             for (PartitionState state : topic.partitions()) {
                 if (!state.hasLeader()) {
                     return false;

@@ -2,7 +2,6 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.BatchHeader;
-import io.tidemark.broker.storage.log.LogName;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +13,7 @@ final class LogContent {
     private static final String SUFFIX = ".log";
 
     private final Machine machine;
-    private final LogName name;
+    private final PartitionHost host;
 
     /** Null unless the log is compacted. */
     private final CompactionChecks compaction;
@@ -32,7 +31,7 @@ final class LogContent {
         this.transactions =
                 sim.transactions() == null ? null : sim.transactions().checks().scan(host);
         this.machine = machine;
-        this.name = host.name();
+        this.host = host;
         this.end = host.replica().logStart();
     }
 
@@ -63,7 +62,8 @@ final class LogContent {
                 Path next = segmentOf(end);
                 if (next.equals(segment)) {
                     throw new Violation(
-                            "log", "broker " + machine.id() + " " + name + " ends at " + end + ", not at " + target);
+                            "log",
+                            "broker " + machine.id() + " " + host.name() + " ends at " + end + ", not at " + target);
                 }
                 segment = next;
                 position = 0;
@@ -72,7 +72,7 @@ final class LogContent {
             BatchHeader header = BatchHeader.read(file, position);
             if (header.nextOffset() > end) {
                 if (!BatchHeader.checksumMatches(file, position, header.sizeInBytes())) {
-                    throw new Violation("log", "broker " + machine.id() + " " + name + " is damaged at " + end);
+                    throw new Violation("log", "broker " + machine.id() + " " + host.name() + " is damaged at " + end);
                 }
                 PartitionHistory.Batch batch = batch(header, file.getInt(position + 17));
                 for (PartitionHistory.Batch original : compaction == null
@@ -111,7 +111,7 @@ final class LogContent {
     }
 
     private Path segmentOf(long offset) {
-        Path directory = Path.of(name.toString());
+        Path directory = machine.folder(host);
         Path exact = directory.resolve(fileName(offset));
         if (machine.file(exact) != null) {
             return exact;

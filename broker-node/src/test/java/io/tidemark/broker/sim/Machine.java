@@ -1,5 +1,8 @@
 package io.tidemark.broker.sim;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.directory.SyncNotes;
 import io.tidemark.broker.storage.io.Boot;
 import io.tidemark.broker.storage.io.Disk;
@@ -249,5 +252,24 @@ public final class Machine {
         } catch (IOException e) {
             return List.of();
         }
+    }
+
+    /** Returns the folder of a log, which follows the name of its topic a little later. */
+    Path folder(PartitionHost host) {
+        Path named = Path.of(host.name().toString());
+        return !sim.tended() || holds(named, host.id())
+                ? named
+                : names(Path.of("")).stream()
+                        .filter(name -> name.endsWith("-" + host.id().partition()))
+                        .map(Path::of)
+                        .filter(folder -> holds(folder, host.id()))
+                        .findFirst()
+                        .orElse(named);
+    }
+
+    private boolean holds(Path folder, PartitionId id) {
+        ByteBuffer identity = file(folder.resolve("partition.metadata"));
+        return identity != null
+                && UTF_8.decode(identity).toString().endsWith(id.topicId().toString());
     }
 }

@@ -3,6 +3,8 @@ package io.tidemark.broker.sim;
 import static io.tidemark.broker.sim.SimulationTest.LAST_EVENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +83,30 @@ class ManySeedsTest {
             purged += simulation.purged;
         }
         assertThat(purged).as("tombstones and markers that are gone").isGreaterThan(100);
+    }
+
+    /** R7.84 to R7.88, R7.110 to R7.113. */
+    @Test
+    void balancerAndUndoLoseNothing() {
+        Set<String> seen = new TreeSet<>();
+        for (long seed = Mix.TENDED_FROM; seed < Mix.TENDED_FROM + SEEDS_A_BLOCK; seed++) {
+            Simulation simulation = errors.watch(seed);
+            assertThat(simulation.run(0).breach())
+                    .as("scripts/dev/sim.sh --seed %d", seed)
+                    .isNull();
+            seen.addAll(simulation.checks().care.seen);
+        }
+        assertThat(seen)
+                .contains(
+                        "REPAIR",
+                        "RETIRE",
+                        "DISK",
+                        "EVEN",
+                        "cancelled",
+                        "waited",
+                        "TopicHidden",
+                        "TopicRestored",
+                        "TopicDeleted");
     }
 
     /** B26, B27, together with slow replicas, transactions and compaction. */

@@ -60,7 +60,7 @@ final class MetadataChecks {
     /** Returns the partitions that changed for whatever reason; a configuration change changes them too (B3). */
     List<PartitionId> changed(ClusterImage before, ClusterImage after) {
         List<PartitionId> ids = new ArrayList<>();
-        for (TopicState topic : after.topics().values()) {
+        for (TopicState topic : after.allTopics()) {
             for (PartitionState state : topic.partitions()) {
                 if (state != before.partition(state.id())) {
                     ids.add(state.id());

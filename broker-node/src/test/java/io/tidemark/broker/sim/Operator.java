@@ -379,13 +379,19 @@ final class Operator {
         if (leader == null || !leader.listening()) {
             return;
         }
+        TopicState topic = sim.controllers().newest().anyTopic(id.topicId());
+        TopicState named = leader.image().topic(topic.name());
+        if (sim.tended() && (named == null || !named.id().equals(topic.id()))) {
+            // The request names its topic, and would trim another one.
+            return;
+        }
         PartitionHistory history = sim.checks().history(id);
         int below = chance.between(0, (int) history.end());
         history.mayDelete(below);
         DeleteRecordsRequestData data = new DeleteRecordsRequestData().setTimeoutMs(1_000);
         data.topics()
                 .add(new DeleteRecordsRequestData.DeleteRecordsTopic()
-                        .setName(sim.controllers().newest().topic(id.topicId()).name())
+                        .setName(topic.name())
                         .setPartitions(List.of(new DeleteRecordsRequestData.DeleteRecordsPartition()
                                 .setPartitionIndex(id.partition())
                                 .setOffset(below))));

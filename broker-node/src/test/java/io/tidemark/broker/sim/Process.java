@@ -298,7 +298,7 @@ public final class Process {
                 pool(sim.profile().slowestSyncMicros()),
                 pool(2_000),
                 alter,
-                new LogStore(directory, Machine.ROOT),
+                new LogStore(directory, Machine.ROOT, new DiskRoom(0), (log, problem) -> directoryFailed()),
                 failures);
         List<PartitionLoop> built = new ArrayList<>();
         for (int i = 0; i < loops.size(); i++) {
@@ -347,6 +347,13 @@ public final class Process {
             handlers.putAll(coordinators.handlers());
         }
         listening = true;
+    }
+
+    /** A failed rename fails no partition, so only the end of the process, as in production, gets past it. */
+    private void directoryFailed() {
+        if (sim.tended()) {
+            later(chance.delay(10, 50_000), () -> sim.operator().crash(machine, Machine.Crash.PROCESS));
+        }
     }
 
     private void register() {

@@ -131,6 +131,21 @@ record Profile(
                 faults);
     }
 
+    Profile withSpareBroker() {
+        return new Profile(
+                brokers + 1,
+                partitions,
+                minIsr,
+                lagTimeMaxMs,
+                log,
+                slowestSyncMicros,
+                producers,
+                thinkMicros,
+                faultMicros,
+                loops,
+                faults);
+    }
+
     Profile withMinIsr(int other) {
         return new Profile(
                 brokers,

@@ -10,7 +10,6 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -481,7 +480,7 @@ final class ReplicaChecks {
             return;
         }
         int epoch = replica.state().leaderEpoch();
-        ByteBuffer file = process.machine().file(Path.of(host.name().toString(), "leader-epoch-checkpoint"));
+        ByteBuffer file = process.machine().file(process.machine().folder(host).resolve("leader-epoch-checkpoint"));
         String text = file == null ? "" : StandardCharsets.UTF_8.decode(file).toString();
         if (!text.contains("\n" + epoch + " ")) {
             throw new Violation("R2.41", describe(process, host) + ": its epoch is not in the checkpoint");

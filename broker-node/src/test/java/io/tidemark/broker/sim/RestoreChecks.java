@@ -191,7 +191,7 @@ final class RestoreChecks {
         if (truncations.contains(message.group("log") + " " + writer)) {
             return true;
         }
-        TopicState topic = sim.checks().newest().topic(message.group("topic"));
+        TopicState topic = sim.checks().newest().anyTopic(message.group("topic"));
         int partition = Integer.parseInt(message.group("partition"));
         int epoch = Integer.parseInt(message.group("epoch"));
         return topic != null && topic.partition(partition).history().gaveWaySince(writer, epoch);
@@ -244,7 +244,7 @@ final class RestoreChecks {
         if (doubt.givenUp.isEmpty()) {
             return;
         }
-        String topic = sim.checks().newest().topic(history.id().topicId()).name();
+        String topic = sim.checks().newest().anyTopic(history.id().topicId()).name();
         SetAsideFiles files = new SetAsideFiles(sim, topic, history.id());
         for (MissingRecords missing : doubt.givenUp) {
             List<PartitionHistory.Batch> lost = missing.batches.stream()

@@ -1,5 +1,7 @@
 package io.tidemark.broker.sim;
 
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import io.tidemark.node.ProcessStart;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -58,11 +60,13 @@ public final class SimMain {
         long tooLate = 0;
         long unnoticed = 0;
         TransactionTally transactions = new TransactionTally();
+        Multiset<String> care = TreeMultiset.create();
         List<Long> failed = new ArrayList<>();
         for (long seed = first; minutes > 0 ? minutes(start) < minutes : done < count; seed++) {
             Simulation simulation = errors.watch(seed);
             Simulation.Outcome outcome = simulation.run(lastEvents);
             transactions.add(simulation);
+            care.addAll(simulation.checks().care.seen);
             done++;
             restored += simulation.checks().restores().restored;
             gaveWay += simulation.checks().restores().gaveWay;
@@ -97,6 +101,9 @@ public final class SimMain {
             }
         }
         transactions.lines().forEach(System.out::println);
+        if (!care.isEmpty()) {
+            System.out.println("moves and undo: " + care);
+        }
         if (restored > 0) {
             System.out.printf(
                     "%d snapshots restored; %d leaders without all records gave way, %d times it was too late, %d of them unnoticed%n",

@@ -1,5 +1,6 @@
 package io.tidemark.broker.sim;
 
+import com.google.common.collect.Lists;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
@@ -160,7 +161,7 @@ final class Simulation {
         long deleteRetentionMs = removal.oneIn(3) ? 0 : removal.between(1, 3_000);
         Profile drawn = Profile.of(chance.fork(), compacts() || decays(), deleteRetentionMs);
         if (mix != null) {
-            drawn = mix.adapt(drawn, chance.fork());
+            drawn = mix.adapt(tended() ? drawn.withSpareBroker() : drawn, chance.fork());
         } else {
             drawn = slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn;
         }
@@ -235,6 +236,10 @@ final class Simulation {
         return mix != null && mix.snapshots();
     }
 
+    boolean tended() {
+        return seed >= Mix.TENDED_FROM;
+    }
+
     boolean faultsGoOn() {
         return queue.now() < healAt;
     }
@@ -275,7 +280,9 @@ final class Simulation {
 
     /** Returns all topics as the controllers know them. */
     Collection<TopicState> topics() {
-        return controllers.newest().topics().values();
+        return tended()
+                ? Lists.newArrayList(controllers.newest().allTopics())
+                : controllers.newest().topics().values();
     }
 
     /** Starts clients for a topic that was just created, unless it is the permanent one. */
@@ -340,6 +347,9 @@ final class Simulation {
         }
         startClients(topic(), profile.producers());
         operator.begin();
+        if (tended()) {
+            new Caretaker(this, chance.fork()).begin();
+        }
         if (slows()) {
             new SlowMachines(this, chance.fork()).next();
         }

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.app;
 
+import com.google.common.collect.Streams;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
@@ -61,7 +62,7 @@ final class ControllerHealth {
         Stream<String> silent = ofOthers((voter, members) -> silent(voter, now, server.actsSinceMs())).stream();
         return Page.Answer.text(
                 200,
-                Stream.concat(DiskSpace.warning(directory).stream(), silent)
+                Streams.concat(DiskSpace.warning(directory).stream(), silent, server.earlyPurge().stream())
                         .map(line -> line + "\n")
                         .collect(Collectors.joining()));
     }

@@ -180,7 +180,7 @@ public final class ControllerNode implements AutoCloseable {
      * Returns the values for topics that do not set them themselves. The cluster keeps them from its first entry on.
      */
     private static Map<String, String> clusterDefaults(ControllerConfig config) {
-        Map<String, String> defaults = new HashMap<>();
+        Map<String, String> defaults = new HashMap<>(config.care().settings());
         defaults.put(
                 ClusterImage.MIN_ISR_KEY,
                 Integer.toString(config.topicDefaults().minInsyncReplicas()));

@@ -1,9 +1,11 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Changes the dynamic configuration of topics, groups, brokers and the cluster's default (the resource with the empty
@@ -54,6 +57,9 @@ final class ConfigChanges {
             "",
             ThrottledReplicas.FOLLOWER_KEY,
             "");
+
+    /** A replacement of all settings keeps these if it omits them, because tools for Kafka do not know them. */
+    private static final Set<String> FOUNDED = Set.of(BalanceSettings.MODE, Deletion.RETENTION);
 
     private final ClusterImage image;
     private final List<ConfigSet> records = new ArrayList<>();
@@ -110,8 +116,14 @@ final class ConfigChanges {
         }
         Map<String, String> before = image.configs(resource);
         boolean ofTopic = resource.type() == ConfigResource.Type.TOPIC;
-        Map<String, String> after =
-                new TreeMap<>(!change.replace() ? before : ofTopic ? ProtectionRules.kept(before) : Map.of());
+        Map<String, String> after = new TreeMap<>(
+                !change.replace()
+                        ? before
+                        : ofTopic
+                                ? ProtectionRules.kept(before)
+                                : FOUNDED.stream()
+                                        .filter(before::containsKey)
+                                        .collect(Collectors.toMap(key -> key, before::get)));
         Set<String> keys = new HashSet<>();
         for (ConfigEdit edit : change.edits()) {
             if (!keys.add(edit.key())) {

@@ -61,7 +61,19 @@ public final class Controller {
         } else if (command instanceof QuorumCommand.CreateTopics create) {
             return TopicCreation.decide(pending, create, context);
         } else if (command instanceof QuorumCommand.DeleteTopics delete) {
-            return TopicDeletion.decide(pending, delete);
+            return TopicDeletion.decide(pending, delete, context.now());
+        } else if (command instanceof QuorumCommand.RestoreTopic restore) {
+            return Undo.restore(pending, restore, context);
+        } else if (command instanceof QuorumCommand.PurgeTopics purge) {
+            return Undo.purge(pending, purge);
+        } else if (command instanceof QuorumCommand.SaveOffsets save) {
+            return Undo.save(pending, save);
+        } else if (command instanceof QuorumCommand.MoveReplicas moves) {
+            return BalancerMoves.decide(pending, moves, context);
+        } else if (command instanceof QuorumCommand.RetireBroker retire) {
+            return BalancerOrders.retire(pending, retire);
+        } else if (command instanceof QuorumCommand.Unpin unpin) {
+            return BalancerOrders.unpin(pending, unpin, context.outOfService());
         } else if (command instanceof QuorumCommand.CreatePartitions grow) {
             return PartitionGrowth.decide(pending, grow, context);
         } else if (command instanceof QuorumCommand.AlterConfigs alter) {

@@ -184,7 +184,7 @@ final class IsrChanges {
 
     /** Makes the checks of R7.51 in their order; returns NONE if all pass. */
     private ErrorCode refuse(IsrProposal proposal, PartitionState state) {
-        if (image.topic(proposal.id().topicId()) == null) {
+        if (image.anyTopic(proposal.id().topicId()) == null) {
             return ErrorCode.UNKNOWN_TOPIC_ID;
         }
         if (state == null) {

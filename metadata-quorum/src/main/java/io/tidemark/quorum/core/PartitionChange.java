@@ -3,6 +3,7 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +34,7 @@ final class PartitionChange {
     private boolean always;
     private boolean namingLeader;
     private boolean longerLog;
+    private Placing placing;
 
     /** Replicas in order of preference, and which of them a reassignment is adding and removing. */
     record Assignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
@@ -68,6 +70,7 @@ final class PartitionChange {
         this.target = Assignment.of(before);
         this.minIsr = before.minIsr();
         this.recovering = before.recovering();
+        this.placing = before.placing();
         this.seats = new Seats(before);
     }
 
@@ -112,6 +115,11 @@ final class PartitionChange {
         return this;
     }
 
+    PartitionChange placing(Placing value) {
+        placing = value;
+        return this;
+    }
+
     PartitionChange recovering(boolean value) {
         recovering = value;
         return this;
@@ -141,7 +149,8 @@ final class PartitionChange {
     Optional<PartitionChanged> build() {
         List<Integer> isr =
                 targetIsr.stream().filter(target.replicas()::contains).toList();
-        Assignment after = target.completed(isr);
+        Assignment after = waitsForMinIsr(isr) ? target : target.completed(isr);
+        Placing placed = after.adding().isEmpty() ? placing.atRest() : placing;
         isr = isr.stream().filter(after.replicas()::contains).toList();
         Seats.Beside beside = seats.beside(isr, after.replicas(), minIsr);
         LeaderElection.Outcome elected =
@@ -167,8 +176,19 @@ final class PartitionChange {
                 sameMembers(after.removing(), before.removing()) ? null : after.removing(),
                 floorAfter(isr, elected.unclean()),
                 beside.reports().equals(before.unproven()) ? null : beside.reports(),
-                longerLog);
+                longerLog,
+                placed.pinned() == before.placing().pinned()
+                                && placed.move() == before.placing().move()
+                        ? null
+                        : placed);
         return always || namesAField(change) ? Optional.of(change) : Optional.empty();
+    }
+
+    /** R7.111: a move of the balancer takes no replica out of an ISR that would then be below its min. */
+    private boolean waitsForMinIsr(List<Integer> isr) {
+        return placing.moving()
+                && isr.containsAll(target.removing())
+                && without(isr, target.removing()).size() < minIsr;
     }
 
     /**
@@ -214,6 +234,7 @@ final class PartitionChange {
                 || change.adding() != null
                 || change.removing() != null
                 || change.floor() != null
+                || change.placing() != null
                 || change.unproven() != null;
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionCreated;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.CreatePartitions;
 import io.tidemark.model.metadata.QuorumCommand.Growth;
 import io.tidemark.model.metadata.QuorumReply;
@@ -22,8 +23,7 @@ import java.util.Set;
  */
 final class PartitionGrowth {
     /** Coordinators find the partition of a group or a transactional id by the number of partitions. */
-    private static final Set<String> INTERNAL =
-            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
+    static final Set<String> INTERNAL = Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
 
     private final ClusterImage image;
     private final ControllerSettings settings;
@@ -34,7 +34,7 @@ final class PartitionGrowth {
     private PartitionGrowth(ClusterImage image, DecideContext context) {
         this.image = image;
         this.settings = context.settings();
-        this.placement = ReplicaPlacement.over(image, new Seeded(context.random()));
+        this.placement = ReplicaPlacement.over(image, context.fullBrokers(), new Seeded(context.random()));
     }
 
     static Decision decide(ClusterImage image, CreatePartitions command, DecideContext context) {
@@ -103,14 +103,20 @@ final class PartitionGrowth {
             List<Integer> replicas = wanted.assignment().isEmpty()
                     ? placement.next(replicationFactor)
                     : wanted.assignment().get(number - present);
-            records.add(new PartitionCreated(
-                    ReplicaLists.firstState(image, new PartitionId(topic.id(), number), replicas)));
+            records.add(new PartitionCreated(ReplicaLists.firstState(
+                    image,
+                    new PartitionId(topic.id(), number),
+                    replicas,
+                    !wanted.assignment().isEmpty())));
         }
         added += wanted.count() - present;
         return new Topics.Result(wanted.name(), topic.id(), wanted.count(), replicationFactor, ErrorCode.NONE, "");
     }
 
     private static int replicationFactor(TopicState topic) {
-        return topic.partition(0).replicas().size();
+        PartitionState first = topic.partition(0);
+        return first.placing().moving()
+                ? first.targetReplicas()
+                : first.replicas().size();
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Protection;
@@ -53,8 +54,10 @@ final class ProtectionRules {
 
     /** Returns null if the change is allowed. All values are legal; {@code before} is empty for a new topic. */
     static Problem problem(ClusterImage image, String topic, Map<String, String> before, Map<String, String> after) {
-        String tooOld = MetadataLevel.protectionProblem(image.level());
-        if (tooOld != null && after.containsKey(Protection.KEY)) {
+        String tooOld = after.containsKey(Protection.KEY)
+                ? MetadataLevel.protectionProblem(image.level())
+                : after.containsKey(Deletion.RETENTION) ? MetadataLevel.undoProblem(image.level()) : null;
+        if (tooOld != null) {
             return new Problem(ErrorCode.INVALID_CONFIG, tooOld);
         } else if (Protection.isIn(before)) {
             String deed = forbidden(before, after);

@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand.AlterReassignments;
 import io.tidemark.model.metadata.QuorumCommand.Reassignment;
 import io.tidemark.model.metadata.QuorumReply;
@@ -118,8 +119,9 @@ final class Reassignments {
     }
 
     private PartitionChange change(PartitionState state, Assignment assignment) {
-        String topic = image.topic(state.id().topicId()).name();
+        String topic = image.anyTopic(state.id().topicId()).name();
         return new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
+                .placing(Placing.byClient(image.level()))
                 .assignment(assignment, image.effectiveMinIsr(topic, assignment.size()));
     }
 }

@@ -33,7 +33,7 @@ final class RecoveryStrategy {
     static LeaderElection.Mode of(ClusterImage image, PartitionId id) {
         Map<String, String> cluster = image.configs(ConfigResource.CLUSTER_DEFAULT);
         Map<String, String> topic =
-                image.configs(ConfigResource.topic(image.topic(id.topicId()).name()));
+                image.configs(ConfigResource.topic(image.anyTopic(id.topicId()).name()));
         LeaderElection.Mode own = mode(topic.get(KEY));
         if (own != null) {
             return own;

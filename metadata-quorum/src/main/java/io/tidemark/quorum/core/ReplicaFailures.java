@@ -98,8 +98,8 @@ final class ReplicaFailures {
     }
 
     private static String words(ClusterImage image, FailedReplica replica) {
-        String name =
-                image.topic(replica.id().topicId()).name() + "-" + replica.id().partition();
+        String name = image.anyTopic(replica.id().topicId()).name() + "-"
+                + replica.id().partition();
         return name + " is out of service there, at offset " + replica.offset() + ": " + replica.reason();
     }
 }

@@ -4,6 +4,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import java.util.HashSet;
 import java.util.List;
 
@@ -52,11 +53,12 @@ final class ReplicaLists {
     }
 
     /** The active replicas are the ISR, and the first of them is the leader. At least one must be active. */
-    static PartitionState firstState(ClusterImage image, PartitionId id, List<Integer> replicas) {
+    static PartitionState firstState(ClusterImage image, PartitionId id, List<Integer> replicas, boolean byClient) {
         List<Integer> isr = replicas.stream()
                 .filter(replica -> PartitionMoves.active(image, replica))
                 .toList();
-        return PartitionState.created(id, replicas, isr, isr.get(0));
+        return PartitionState.created(id, replicas, isr, isr.get(0))
+                .withPlacing(byClient ? Placing.byClient(image.level()) : Placing.FREE);
     }
 
     static Problem invalid(String message) {

@@ -4,7 +4,9 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * Chooses the brokers for the replicas of new partitions (R7.82).
@@ -42,6 +44,10 @@ final class ReplicaPlacement {
     private final int usable;
     private int nextRack;
     private int untilDeal;
+    /** The same without the brokers that should get no partitions; null if there are none. */
+    private ReplicaPlacement choosier;
+    /** The racks that {@link #choosier} must span, as far as a partition has replicas. */
+    private int racksToKeep;
 
     private ReplicaPlacement(List<Rack> racks, Seeded chance) {
         this.racks = racks;
@@ -54,14 +60,26 @@ final class ReplicaPlacement {
 
     /**
      * Uses all registered brokers except those in the middle of a controlled shutdown. A broker that has stopped may
-     * return, like any fenced one.
+     * return, like any fenced one. Retiring and full brokers are left out while the others suffice.
      */
-    static ReplicaPlacement over(ClusterImage image, Seeded chance) {
+    static ReplicaPlacement over(ClusterImage image, Set<Integer> full, Seeded chance) {
+        ReplicaPlacement all = without(image, id -> false, chance);
+        if (!full.isEmpty() || !image.retiring().isEmpty()) {
+            ReplicaPlacement staying = without(image, image.retiring()::contains, chance);
+            all.choosier = staying;
+            staying.choosier =
+                    without(image, id -> full.contains(id) || image.retiring().contains(id), chance);
+            staying.racksToKeep = staying.racks.size();
+        }
+        return all;
+    }
+
+    private static ReplicaPlacement without(ClusterImage image, IntPredicate avoided, Seeded chance) {
         TreeMap<String, Rack> racks = new TreeMap<>();
         TreeMap<Integer, BrokerState> inOrder = new TreeMap<>();
         image.brokers().forEach(inOrder::put);
         for (BrokerState broker : inOrder.values()) {
-            if (broker.fenced() || !broker.shuttingDown()) {
+            if ((broker.fenced() || !broker.shuttingDown()) && !avoided.test(broker.id())) {
                 Rack rack = racks.computeIfAbsent(broker.rack(), name -> new Rack());
                 (broker.fenced() ? rack.fenced : rack.unfenced).add(broker.id());
             }
@@ -83,6 +101,11 @@ final class ReplicaPlacement {
      * #problem} is null.
      */
     List<Integer> next(int replicationFactor) {
+        if (choosier != null
+                && choosier.unfenced >= replicationFactor
+                && choosier.racks.size() >= Math.min(replicationFactor, racksToKeep)) {
+            return choosier.next(replicationFactor);
+        }
         dealWhenDue();
         int at = nextRack;
         while (racks.get(at).unfenced.isEmpty()) {

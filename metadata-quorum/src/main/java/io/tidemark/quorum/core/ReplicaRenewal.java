@@ -49,7 +49,7 @@ final class ReplicaRenewal {
         Cause cause = Causes.broker(
                 KIND,
                 sender,
-                image.topic(state.id().topicId()).name() + "-" + state.id().partition()
+                image.anyTopic(state.id().topicId()).name() + "-" + state.id().partition()
                         + " is copied from the leader again: " + command.reason());
         return new PartitionChange(state, led ? id -> id == command.whole() : acceptable)
                 .leavingIsr(Set.of(broker.id()))

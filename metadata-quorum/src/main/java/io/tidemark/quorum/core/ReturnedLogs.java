@@ -3,7 +3,9 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Floor;
+import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand.LogRef;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
@@ -13,6 +15,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides which logs of a returning broker are <em>intact</em>: known to hold everything they held when the registered
@@ -84,8 +87,10 @@ final class ReturnedLogs {
         if (evidence == null) {
             return false;
         }
-        LogRef name = new LogRef(image.topic(id.topicId()).name(), id.partition());
-        if (doubted.contains(name) || (floor.exact() && report(id).lacks(floor))) {
+        LogRef name = new LogRef(image.anyTopic(id.topicId()).name(), id.partition());
+        if (doubted.contains(name)
+                || doubtedUnderFormerName(id)
+                || (floor.exact() && report(id).lacks(floor))) {
             missing.add(name.toString());
             return false;
         }
@@ -104,5 +109,13 @@ final class ReturnedLogs {
         return all + ", but records are missing in "
                 + String.join(", ", missing.stream().limit(TOLD).toList())
                 + (missing.size() > TOLD ? " and " + (missing.size() - TOLD) + " more" : "");
+    }
+
+    /** The broker names its logs by their folders, and may have missed a deletion or a restore. */
+    private boolean doubtedUnderFormerName(PartitionId id) {
+        Deletion deletion = image.undo().deletion(id.topicId());
+        return deletion != null
+                && Stream.concat(deletion.names().stream(), Stream.of(HiddenName.of(id.topicId())))
+                        .anyMatch(name -> doubted.contains(new LogRef(name, id.partition())));
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.quorum.core;
 
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import java.util.Arrays;
@@ -73,6 +74,7 @@ final class TopicConfigRules {
             asForBrokers("segment.index.bytes"),
             asForBrokers("segment.jitter.ms"),
             asForBrokers("segment.ms"),
+            asForBrokers(Deletion.RETENTION),
             Map.entry(RecoveryStrategy.UNCLEAN_KEY, BOOLEAN),
             Map.entry(RecoveryStrategy.KEY, value -> RecoveryStrategy.LEGAL.test(value) ? value : null));
 

@@ -36,7 +36,7 @@ final class TopicCreation {
         this.image = image;
         this.settings = context.settings();
         this.ids = chance.split();
-        this.placement = ReplicaPlacement.over(image, chance.split());
+        this.placement = ReplicaPlacement.over(image, context.fullBrokers(), chance.split());
     }
 
     static Decision decide(ClusterImage image, CreateTopics command, DecideContext context) {
@@ -93,7 +93,11 @@ final class TopicCreation {
             List<Integer> replicas = topic.assignment().isEmpty()
                     ? placement.next(replicationFactor)
                     : topic.assignment().get(partition);
-            records.add(new PartitionCreated(ReplicaLists.firstState(image, new PartitionId(id, partition), replicas)));
+            records.add(new PartitionCreated(ReplicaLists.firstState(
+                    image,
+                    new PartitionId(id, partition),
+                    replicas,
+                    !topic.assignment().isEmpty())));
         }
         return new Topics.Result(
                 topic.name(), validateOnly ? TopicId.ZERO : id, count, replicationFactor, ErrorCode.NONE, "");
@@ -108,7 +112,7 @@ final class TopicCreation {
 
     private TopicId unusedId() {
         TopicId id = ids.topicId();
-        while (image.topic(id) != null) {
+        while (image.anyTopic(id) != null) {
             id = ids.topicId();
         }
         return id;

@@ -1,6 +1,7 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.TopicId;
+import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -17,13 +18,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Deletes topics by name or by id, with one record each (R7.81). A topic that the request names twice is not deleted,
+ * Deletes topics by name or by id, with one record each (R7.81, R7.84). A topic that the request names twice is not deleted,
  * not even if once by name and once by id.
  */
 final class TopicDeletion {
     private TopicDeletion() {}
 
-    static Decision decide(ClusterImage image, DeleteTopics command) {
+    static Decision decide(ClusterImage image, DeleteTopics command, WallTime now) {
         List<MetadataRecord> records = new ArrayList<>();
         List<Topics.Result> results = new ArrayList<>();
         List<TopicRows.Row> rows = TopicRows.of(command);
@@ -41,7 +42,9 @@ final class TopicDeletion {
                 results.add(new Problem(ErrorCode.POLICY_VIOLATION, Protection.refusal(topic.name(), "be deleted"))
                         .row(topic.name(), topic.id()));
             } else {
-                records.add(new TopicDeleted(topic.id()));
+                long keptMs = Undo.retentionMs(image, topic.name());
+                records.add(
+                        keptMs > 0 ? Undo.hide(topic, keptMs, command.client(), now) : new TopicDeleted(topic.id()));
                 results.add(new Topics.Result(
                         topic.name(), topic.id(), topic.partitions().size(), -1, ErrorCode.NONE, ""));
             }

@@ -138,7 +138,7 @@ final class UncleanRecovery {
 
     private static String words(ClusterImage image, PartitionState before, List<SeatReport> reports, int leader) {
         String name =
-                image.topic(before.id().topicId()).name() + "-" + before.id().partition();
+                image.anyTopic(before.id().topicId()).name() + "-" + before.id().partition();
         List<Integer> silent = new ArrayList<>(before.isr());
         silent.addAll(before.elr());
         SeatReport chosen = null;

@@ -31,6 +31,7 @@ final class CauseWords {
             case "AlterPartition" -> alter(cause, partition);
             case "CreateTopics" -> "created by " + client(cause);
             case "CreatePartitions" -> "added by " + client(cause);
+            case "RestoreTopic" -> "topic restored by " + client(cause);
             case "DeleteTopics" -> "topic deleted by " + client(cause);
             default -> of(entry, index);
         };
@@ -46,6 +47,9 @@ final class CauseWords {
             case "RegisterBroker" -> register(entry, index);
             case "RenewReplica", "ReportOutOfService" -> "broker " + cause.brokerId() + " reports: " + cause.reason();
             case "BalanceLeaders" -> cause.reason();
+            case "MoveReplicas" -> "the balancer " + cause.reason();
+            case "Unpin" -> client(cause) + " left the placement to the balancer";
+            case "RetireBroker" -> client(cause) + retirement(entry);
             case "Bootstrap" -> "the history of the cluster begins" + firstUsers(entry);
             case "CreateAcls", "DeleteAcls", "AlterScramCredentials", "AlterClientQuotas" ->
                 client(cause) + " " + EventWords.some(AccessWords.deeds(entry.records()), "; ");
@@ -57,6 +61,14 @@ final class CauseWords {
             case "UnregisterBroker" -> brokers(unregistered(entry)) + " unregistered by " + client(cause);
             default -> other(cause);
         };
+    }
+
+    private static String retirement(MetadataEntry entry) {
+        return entry.records().stream()
+                .map(MetadataRecord.BrokerRetiring.class::cast)
+                .map(record -> (record.retiring() ? " began" : " cancelled") + " the retirement of broker "
+                        + record.brokerId())
+                .collect(Collectors.joining());
     }
 
     private static String firstUsers(MetadataEntry entry) {

@@ -66,6 +66,8 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
     static TopicId topicOf(MetadataRecord record) {
         if (record instanceof MetadataRecord.TopicCreated created) {
             return created.topicId();
+        } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
+            return ofUndo.topicId();
         }
         return record instanceof MetadataRecord.TopicDeleted deleted ? deleted.topicId() : null;
     }
@@ -82,6 +84,8 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
             return down.brokerId();
         } else if (record instanceof MetadataRecord.BrokerUnregistered gone) {
             return gone.brokerId();
+        } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
+            return retirement.brokerId();
         }
         return record instanceof MetadataRecord.ProducerIdsAllocated allocated ? allocated.brokerId() : -1;
     }

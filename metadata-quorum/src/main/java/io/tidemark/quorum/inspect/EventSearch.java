@@ -50,6 +50,7 @@ public record EventSearch(Sight sight, String topic, int partition) {
                     return new Found(events, at);
                 }
                 if (step.effective() && (forward ? at >= next : at <= next)) {
+                    names.asOf(step.after());
                     event(step, names).ifPresent(events::add);
                 }
             }
@@ -94,8 +95,8 @@ public record EventSearch(Sight sight, String topic, int partition) {
             return keeps(created.state().id(), names);
         } else if (record instanceof MetadataRecord.TopicCreated created) {
             return keeps(created.name());
-        } else if (record instanceof MetadataRecord.TopicDeleted deleted) {
-            return keeps(names.of(deleted.topicId()));
+        } else if (EntryFilter.topicOf(record) != null) {
+            return keeps(names.of(EntryFilter.topicOf(record)));
         } else if (record instanceof MetadataRecord.ConfigSet set) {
             return (topic == null || set.resource().equals(ConfigResource.topic(topic)))
                     && sight.settings(set.resource());

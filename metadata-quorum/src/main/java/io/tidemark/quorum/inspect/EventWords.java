@@ -47,9 +47,11 @@ final class EventWords {
     String cause() {
         MetadataEntry.Cause cause = step.entry().cause();
         return switch (cause.kind()) {
-            case "AllocateProducerIds", "NoOp" -> null;
+            case "AllocateProducerIds", "NoOp", "SaveOffsets" -> null;
             case "CreateTopics" -> topics(" created by ", true);
             case "DeleteTopics" -> topics(" deleted by ", false);
+            case "RestoreTopic" -> topics(" restored by ", true);
+            case "PurgeTopics" -> topics(" purged by ", false);
             case "CreatePartitions" -> topics(" extended by ", true);
             case "AlterPartition" -> "";
             case "RegisterBroker", "UnfenceBroker" -> broker(cause.brokerId());
@@ -83,19 +85,23 @@ final class EventWords {
             if (record instanceof MetadataRecord.PartitionCreated partition) {
                 state = image.topic(partition.state().id().topicId());
             } else if (record instanceof MetadataRecord.TopicDeleted deleted) {
-                state = image.topic(deleted.topicId());
+                state = image.anyTopic(deleted.topicId());
+            } else if (record instanceof MetadataRecord.TopicHidden || record instanceof MetadataRecord.TopicRestored) {
+                state = image.topic(EntryFilter.topicOf(record));
             }
             if (state != null && concerns(state.id())) {
                 int count = state.partitions().size();
-                topics.add(state.name() + " (" + count + (count == 1 ? " partition)" : " partitions)"));
+                topics.add((state.hidden() ? names.of(state.id()) : state.name()) + " (" + count
+                        + (count == 1 ? " partition)" : " partitions)"));
             }
         }
+        MetadataEntry.Cause cause = step.entry().cause();
         return topics.isEmpty()
                 ? null
                 : (topics.size() == 1 ? "topic " : "topics ")
                         + some(List.copyOf(topics), ", ")
                         + verb
-                        + CauseWords.client(step.entry().cause());
+                        + (cause.reason().isEmpty() ? CauseWords.client(cause) : "the controller: " + cause.reason());
     }
 
     /** Joins the first few texts, and counts the others. */
@@ -160,7 +166,7 @@ final class EventWords {
                                 && names.isNamed(set.resource().name(), topic)
                         || record instanceof MetadataRecord.PartitionCreated created
                                 && concerns(created.state().id().topicId())
-                        || record instanceof MetadataRecord.TopicDeleted deleted && concerns(deleted.topicId())
+                        || EntryFilter.topicOf(record) != null && concerns(EntryFilter.topicOf(record))
                         || state != null && CauseWords.repaired(record).startsWith(state.id() + "-"));
     }
 }

@@ -88,6 +88,7 @@ final class ImageDiff {
                 new TreeMap<>(before.featureLevels()),
                 new TreeMap<>(after.featureLevels()));
         diff.note("cluster", "next producer id", before.nextProducerId(), after.nextProducerId());
+        diff.note("cluster", "retiring brokers", new TreeSet<>(before.retiring()), new TreeSet<>(after.retiring()));
         diff.brokers();
         diff.topics();
         diff.configs();
@@ -180,7 +181,7 @@ final class ImageDiff {
         Map<String, TopicId> ids = new TreeMap<>();
         before.topics().values().forEach(topic -> ids.put(topic.name() + " " + topic.id(), topic.id()));
         after.topics().values().forEach(topic -> ids.put(topic.name() + " " + topic.id(), topic.id()));
-        ids.values().forEach(id -> topic(before.topic(id), after.topic(id)));
+        ids.values().stream().distinct().forEach(id -> topic(before.topic(id), after.topic(id)));
     }
 
     private void topic(TopicState left, TopicState right) {
@@ -190,6 +191,8 @@ final class ImageDiff {
         String name = (left == null ? right : left).name();
         if (left == null || right == null) {
             note("topic", name, words(left), words(right));
+        } else {
+            note("topic", name, left.name(), right.name());
         }
         int count = Math.max(count(left), count(right));
         for (int i = 0; i < count; i++) {

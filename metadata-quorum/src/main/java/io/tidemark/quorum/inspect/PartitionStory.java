@@ -19,7 +19,7 @@ import java.util.List;
 final class PartitionStory implements Story {
     private final String topic;
     private final int partition;
-    private final StoryReduction reduction;
+
     private final Teller teller;
     private final Interval leaderless = new Interval();
     private final Interval underMinIsr = new Interval();
@@ -44,10 +44,10 @@ final class PartitionStory implements Story {
         }
     }
 
-    PartitionStory(String topic, int partition, StoryReduction reduction, Teller teller) {
+    PartitionStory(String topic, int partition, Teller teller) {
         this.topic = topic;
         this.partition = partition;
-        this.reduction = reduction;
+
         this.teller = teller;
     }
 
@@ -68,7 +68,7 @@ final class PartitionStory implements Story {
 
     @Override
     public void known(ClusterImage image) throws IOException {
-        reduction.learn(image);
+
         names.learn(image);
         PartitionState state = in(image);
         latest = image;

@@ -34,6 +34,11 @@ final class RecordFields {
         } else if (record instanceof MetadataRecord.TopicDeleted deleted) {
             fields.put("topic", names.of(deleted.topicId()));
             fields.put("topicId", deleted.topicId().toString());
+        } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
+            undo(fields, ofUndo, names);
+        } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
+            fields.put("broker", retirement.brokerId());
+            fields.put("retiring", retirement.retiring());
         } else if (record instanceof MetadataRecord.BrokerRegistered registered) {
             registered(fields, registered, index);
         } else if (record instanceof MetadataRecord.BrokerFenced fenced) {
@@ -61,6 +66,16 @@ final class RecordFields {
             fields.put("record", record.toString());
         }
         return fields;
+    }
+
+    private static void undo(Map<String, Object> fields, MetadataRecord.OfUndo record, TopicNames names) {
+        fields.put("topic", names.of(record.topicId()));
+        fields.put("topicId", record.topicId().toString());
+        if (record instanceof MetadataRecord.TopicHidden hidden) {
+            fields.put("untilMs", hidden.untilMs());
+        } else if (record instanceof MetadataRecord.OffsetsSaved saved) {
+            fields.put("offsets", saved.offsets().size());
+        }
     }
 
     private static void partition(Map<String, Object> fields, PartitionId id, TopicNames names) {
@@ -106,6 +121,10 @@ final class RecordFields {
         put(fields, "removing", change.removing());
         put(fields, "floor", change.floor() == null ? null : PartitionText.floor(change.floor()));
         put(fields, "unproven", change.unproven() == null ? null : PartitionText.reports(change.unproven()));
+        if (change.placing() != null) {
+            fields.put("pinned", change.placing().pinned());
+            fields.put("move", change.placing().move().name());
+        }
         put(fields, "longerLog", change.longerLog() ? true : null);
     }
 

@@ -29,7 +29,7 @@ record StateSelection(String topic, int partition, int broker) {
         if (broker >= 0) {
             return StreamSupport.stream(image.partitionsOf(broker).spliterator(), false)
                     .map(id -> new ClusterStatus.Partition(
-                            image.topic(id.topicId()).name(), image.partition(id)))
+                            image.anyTopic(id.topicId()).name(), image.partition(id)))
                     .sorted(Comparator.comparing(ClusterStatus.Partition::topic)
                             .thenComparing(row -> row.state().id().partition()))
                     .toList();

@@ -1,16 +1,11 @@
 package io.tidemark.quorum.inspect;
 
-import io.tidemark.model.PartitionId;
-import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
-import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -20,19 +15,10 @@ import java.util.function.UnaryOperator;
 final class StoryReduction implements UnaryOperator<MetadataEntry> {
     private final String topic;
     private final int partition;
-    private final Set<TopicId> ids = new HashSet<>();
 
     StoryReduction(String topic, int partition) {
         this.topic = topic;
         this.partition = partition;
-    }
-
-    /** Learns the topic's id from a state, if the topic exists there. */
-    void learn(ClusterImage image) {
-        TopicState state = image.topic(topic);
-        if (state != null) {
-            ids.add(state.id());
-        }
     }
 
     @Override
@@ -50,23 +36,16 @@ final class StoryReduction implements UnaryOperator<MetadataEntry> {
 
     private boolean keeps(MetadataRecord record) {
         if (record instanceof MetadataRecord.PartitionChanged changed) {
-            return isOurs(changed.id());
-        } else if (record instanceof MetadataRecord.PartitionCreated created) {
-            // Keep those of the lower partitions too: partitions are created in order.
-            return ids.contains(created.state().id().topicId());
-        } else if (record instanceof MetadataRecord.TopicCreated created) {
-            return created.name().equals(topic) && ids.add(created.topicId());
-        } else if (record instanceof MetadataRecord.TopicDeleted deleted) {
-            return ids.contains(deleted.topicId());
+            // A restore can give any topic this name.
+            return changed.id().partition() == partition;
+        } else if (record instanceof MetadataRecord.PartitionCreated || EntryFilter.topicOf(record) != null) {
+            return true;
         } else if (record instanceof MetadataRecord.ConfigSet set) {
             return set.resource().equals(ConfigResource.topic(topic))
+                    || set.key().equals(ClusterImage.MIN_ISR_KEY)
                     || set.resource().equals(ConfigResource.CLUSTER_DEFAULT);
         }
         return EntryFilter.brokerOf(record) >= 0 && !(record instanceof MetadataRecord.ProducerIdsAllocated)
                 || record instanceof MetadataRecord.LevelFinalized;
-    }
-
-    private boolean isOurs(PartitionId id) {
-        return id.partition() == partition && ids.contains(id.topicId());
     }
 }

@@ -5,7 +5,9 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.TopicState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,15 +20,32 @@ final class TopicNames {
     private static final Pattern ID = Pattern.compile("(?<![\\w-])[\\w-]{22}(?!\\w)");
 
     private final Map<TopicId, String> names = new HashMap<>();
+    private final Set<TopicId> renamed = new HashSet<>();
 
     void learn(ClusterImage image) {
         image.topics().forEach((id, topic) -> names.put(id, topic.name()));
+        image.hiddenTopics()
+                .keySet()
+                .forEach(id -> names.put(id, image.undo().deletion(id).name()));
+    }
+
+    /** Gives the topics that were restored under another name the one that they had in that state. */
+    void asOf(ClusterImage image) {
+        for (TopicId id : renamed) {
+            TopicState topic = image.anyTopic(id);
+            if (topic != null) {
+                names.put(id, topic.hidden() ? image.undo().deletion(id).name() : topic.name());
+            }
+        }
     }
 
     void learn(MetadataEntry entry) {
         for (MetadataRecord record : entry.records()) {
             if (record instanceof MetadataRecord.TopicCreated created) {
                 names.put(created.topicId(), created.name());
+            } else if (record instanceof MetadataRecord.TopicRestored restored) {
+                names.put(restored.topicId(), restored.name());
+                renamed.add(restored.topicId());
             }
         }
     }

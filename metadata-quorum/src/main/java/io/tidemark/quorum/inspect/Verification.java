@@ -114,7 +114,7 @@ final class Verification implements Timeline.Visitor {
         if (before == null || after == null) {
             return;
         }
-        String name = step.after().topic(id.topicId()).name() + "-" + id.partition();
+        String name = step.after().anyTopic(id.topicId()).name() + "-" + id.partition();
         if (after.leaderEpoch() < before.leaderEpoch() || after.partitionEpoch() <= before.partitionEpoch()) {
             damage(
                     step.raw(),
@@ -170,7 +170,7 @@ final class Verification implements Timeline.Visitor {
 
     /** Checks I6 across missing entries. */
     private void epochsAcross(ClusterImage before, ClusterImage after) {
-        for (TopicState topic : before.topics().values()) {
+        for (TopicState topic : before.allTopics()) {
             for (PartitionState state : topic.partitions()) {
                 PartitionState now = after.partition(state.id());
                 if (now != null

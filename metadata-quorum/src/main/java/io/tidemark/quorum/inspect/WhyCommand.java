@@ -76,7 +76,7 @@ final class WhyCommand implements Callable<Integer> {
             }
             StoryReduction reduction = new StoryReduction(named.topic(), named.partition());
             Timeline timeline = new Timeline(source, output::finding, reduction);
-            story = new PartitionStory(named.topic(), named.partition(), reduction, sentence -> tell(sentence, output));
+            story = new PartitionStory(named.topic(), named.partition(), sentence -> tell(sentence, output));
             return tell(timeline, output);
         }
     }

@@ -27,6 +27,7 @@ import io.tidemark.quorum.core.StatelessChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Connects the rules of {@code quorum.core} with the broker sessions and the other soft state of the active controller.
@@ -45,6 +46,7 @@ public final class CoreDecisions implements DecisionMaker {
     private final LeadersMoved moved = new LeadersMoved();
     private final RivalProcesses rivals = new RivalProcesses();
     private OutOfService outOfService = OutOfService.NONE;
+    private volatile Set<Integer> full = Set.of();
 
     /** Without periodic leader elections. */
     public CoreDecisions(ControllerSettings settings, long sessionMs, long heartbeatIntervalMs) {
@@ -107,6 +109,7 @@ public final class CoreDecisions implements DecisionMaker {
                 id -> stillAnswers(id, monoNow),
                 id -> movedLately(id, monoNow),
                 replicas,
+                full,
                 settings);
         Decision decision = Controller.decide(pending, command, context);
         synchronized (liveness) {
@@ -196,6 +199,11 @@ public final class CoreDecisions implements DecisionMaker {
                 processes.happened(broker, event, now);
             }
         }
+    }
+
+    @Override
+    public void fullBrokers(Set<Integer> ids) {
+        full = ids;
     }
 
     @Override

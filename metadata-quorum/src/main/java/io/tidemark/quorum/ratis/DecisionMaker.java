@@ -12,6 +12,7 @@ import io.tidemark.quorum.core.HeartbeatOutcome;
 import io.tidemark.quorum.core.ProcessWatch;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The decisions of the active controller, as the Ratis side needs them: commands decided on images, and the sessions of
@@ -72,6 +73,9 @@ public interface DecisionMaker {
 
     /** Reports that the connection with that broker's heartbeats has ended abruptly. */
     default void hungUp(int brokerId) {}
+
+    /** Reports the brokers that new partitions should avoid. */
+    default void fullBrokers(Set<Integer> ids) {}
 
     /** Returns the brokers whose death only the session timeout would show, each with the reason. */
     Map<Integer, String> fastPathOff();

@@ -314,7 +314,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** Replaces the topic ids of partitions in {@code text} by topic names. */
     private static String named(String text, ClusterImage image) {
         return PARTITION.matcher(text).replaceAll(found -> {
-            TopicState topic = image.topic(TopicId.parse(found.group(1)));
+            TopicState topic = image.anyTopic(TopicId.parse(found.group(1)));
             return Matcher.quoteReplacement(topic == null ? found.group() : topic.name() + "-" + found.group(2));
         });
     }

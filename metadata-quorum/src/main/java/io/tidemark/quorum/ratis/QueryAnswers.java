@@ -9,6 +9,7 @@ import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.quorum.core.HeartbeatOutcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.Message;
@@ -34,6 +35,9 @@ final class QueryAnswers {
     /** Receives the commands that heartbeats lead to. */
     private volatile Consumer<QuorumCommand> submitter = command -> {};
 
+    private volatile Function<QuorumQuery, CompletableFuture<byte[]>> balancer =
+            query -> CompletableFuture.completedFuture(QueryCodec.encodeFailure("the controller is starting"));
+
     QueryAnswers(
             DecisionMaker decisions,
             NodeClock clock,
@@ -56,6 +60,10 @@ final class QueryAnswers {
     /** Called before the server starts. */
     void submitTo(Consumer<QuorumCommand> consumer) {
         submitter = consumer;
+    }
+
+    void balanceWith(Function<QuorumQuery, CompletableFuture<byte[]>> answerer) {
+        balancer = answerer;
     }
 
     /**
@@ -81,6 +89,8 @@ final class QueryAnswers {
             } else if (!leading) {
                 answer.complete(QueryCodec.encodeFailure(
                         "only the active controller answers heartbeats and questions about members"));
+            } else if (query instanceof QuorumQuery.Load || query instanceof QuorumQuery.Balance) {
+                answer = balancer.apply(query);
             } else if (query instanceof QuorumQuery.Members) {
                 answer.complete(QueryCodec.encode(members.answer(applied.get().image())));
             } else {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,6 +42,7 @@ public final class QuorumServer implements AutoCloseable {
     private final RaftServer.Division division;
     private final InternalCommands commands;
     private final LeaderDuties duties;
+    private final BalancerThread balancer;
     private final BrokerConnections brokers;
     private final Snapshotter snapshotter;
     private final SilentMembers silentMembers;
@@ -98,6 +100,8 @@ public final class QuorumServer implements AutoCloseable {
         }
         commands = new InternalCommands(server, group.getGroupId(), decisions::finished);
         duties = new LeaderDuties(machine, division.getInfo(), decisions, commands, clock, settings, first);
+        balancer = new BalancerThread(machine, division.getInfo(), decisions, commands, clock, settings.nodeId());
+        machine.answers().balanceWith(balancer::answer);
         brokers = new BrokerConnections(machine, division.getInfo(), decisions, clock, duties::submit, settings);
         snapshotter = new Snapshotter(machine, server, group.getGroupId(), clock, history, settings);
         silentMembers = new SilentMembers(division, clock, settings.electionTimeoutMinMs());
@@ -219,6 +223,11 @@ public final class QuorumServer implements AutoCloseable {
         return leads() ? decisions.problems(clock.mono()) : List.of();
     }
 
+    /** Names the last purge of a deleted topic before its time. Empty unless this is the active controller. */
+    public Optional<String> earlyPurge() {
+        return balancer.warning();
+    }
+
     MetadataStateMachine machine() {
         return machine;
     }
@@ -242,6 +251,7 @@ public final class QuorumServer implements AutoCloseable {
         machine.membership().expectShutdown();
         brokers.close();
         duties.close();
+        balancer.close();
         snapshotter.close();
         if (leads()) {
             handOver();
@@ -254,6 +264,7 @@ public final class QuorumServer implements AutoCloseable {
         machine.membership().expectShutdown();
         brokers.close();
         duties.close();
+        balancer.close();
         snapshotter.close();
         stop();
     }

@@ -14,6 +14,8 @@ final class Urgency {
     private static boolean isUrgent(MetadataRecord record) {
         return record instanceof MetadataRecord.BrokerFenced
                 || record instanceof MetadataRecord.BrokerUnfenced
+                || record instanceof MetadataRecord.TopicHidden
+                || record instanceof MetadataRecord.TopicRestored
                 || record instanceof MetadataRecord.BrokerShuttingDown
                 || record instanceof MetadataRecord.PartitionChanged change
                         && (change.leader() != null || change.isr() != null);

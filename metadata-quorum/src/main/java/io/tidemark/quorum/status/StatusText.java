@@ -1,5 +1,6 @@
 package io.tidemark.quorum.status;
 
+import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionText;

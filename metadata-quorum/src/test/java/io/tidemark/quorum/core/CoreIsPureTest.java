@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 class CoreIsPureTest {
     private static final String[] ALLOWED = {
-        "io.tidemark.quorum.core",
+        "io.tidemark.quorum.core..",
         "io.tidemark.model",
         "io.tidemark.model.metadata",
         "java.lang",

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
@@ -162,6 +163,32 @@ final class IntendedDifferences {
 
     /** Returns the wanted result in place of Kafka's, and adds the names of the rules that changed it. */
     static View meant(Case difference, View kafka, List<String> rules) {
+        View view = withoutPin(difference, kafka, rules);
+        PartitionId id = difference.ours().id();
+        if (!view.equals(difference.before())
+                || !(difference.step() instanceof Step.Reassign)
+                || difference
+                        .imageBefore()
+                        .partition(id)
+                        .placing()
+                        .equals(difference.ours().placing())) {
+            return view;
+        }
+        rules.add("R7.113 a pin is a change");
+        return new View(
+                view.replicas(),
+                view.adding(),
+                view.removing(),
+                view.isr(),
+                view.elr(),
+                view.lastKnownElr(),
+                view.leader(),
+                view.leaderEpoch(),
+                view.partitionEpoch() + 1,
+                view.recovering());
+    }
+
+    private static View withoutPin(Case difference, View kafka, List<String> rules) {
         for (Rule rule : WHOLE) {
             View wanted = rule.wanted().apply(difference, kafka);
             if (!wanted.equals(kafka)) {

@@ -45,7 +45,7 @@ class ReplicaPlacementTest {
     }
 
     static List<List<Integer>> place(ClusterImage image, int partitions, int replicationFactor, long seed) {
-        ReplicaPlacement placement = ReplicaPlacement.over(image, new Seeded(seed));
+        ReplicaPlacement placement = ReplicaPlacement.over(image, Set.of(), new Seeded(seed));
         assertThat(placement.problem(replicationFactor)).isNull();
         List<List<Integer>> result = new ArrayList<>();
         for (int i = 0; i < partitions; i++) {
@@ -99,12 +99,14 @@ class ReplicaPlacementTest {
     void impossiblePlacementNamesTheReason() {
         TestCluster c = cluster(3, Set.of(), "");
         c.run(new QuorumCommand.ShutDownBroker(c.ref(1)));
-        ReplicaPlacement two = ReplicaPlacement.over(c.image, new Seeded(1));
+        ReplicaPlacement two = ReplicaPlacement.over(c.image, Set.of(), new Seeded(1));
         assertThat(two.problem(2)).isNull();
         assertThat(two.problem(3)).contains("3").contains("2");
         c.fence(2, 3);
-        assertThat(ReplicaPlacement.over(c.image, new Seeded(1)).problem(1)).contains("fenced");
-        assertThat(ReplicaPlacement.over(ClusterImage.EMPTY, new Seeded(1)).problem(1))
+        assertThat(ReplicaPlacement.over(c.image, Set.of(), new Seeded(1)).problem(1))
+                .contains("fenced");
+        assertThat(ReplicaPlacement.over(ClusterImage.EMPTY, Set.of(), new Seeded(1))
+                        .problem(1))
                 .isNotNull();
     }
 

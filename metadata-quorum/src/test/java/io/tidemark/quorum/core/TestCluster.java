@@ -120,6 +120,7 @@ final class TestCluster {
                 answering::contains,
                 movedLately::contains,
                 outOfService,
+                Set.of(),
                 settings);
     }
 

@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
@@ -116,6 +117,7 @@ final class FixtureLog implements AutoCloseable {
                 id -> false,
                 partition -> false,
                 OutOfService.NONE,
+                Set.of(),
                 new ControllerSettings(CLUSTER, 1, 1));
         Decision decision = Controller.decide(image, command, context);
         return append(new MetadataEntry(

@@ -29,7 +29,7 @@ class PartitionWordsTest {
 
     private PartitionState change(Integer leader, List<Integer> isr, boolean longerLog) {
         return fold(new MetadataRecord.PartitionChanged(
-                ID, leader, isr, null, null, null, null, null, null, null, null, longerLog));
+                ID, leader, isr, null, null, null, null, null, null, null, null, longerLog, null));
     }
 
     /** B26. The cause of an entry has the reasons of its first partitions only. */

@@ -1,11 +1,15 @@
 package io.tidemark.quorum.ratis;
 
+import com.google.common.collect.Maps;
 import io.tidemark.config.HistoryConfig;
+import io.tidemark.config.Keys;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.config.SecurityProtocol;
 import io.tidemark.model.codec.SnapshotCodec;
+import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.node.NodeDirectory;
@@ -313,7 +317,9 @@ public final class QuorumHarness implements AutoCloseable {
                     10_000,
                     5_000,
                     HistoryConfig.DEFAULT,
-                    Map.of()));
+                    Maps.toMap(
+                            List.of(BalanceSettings.MODE, Deletion.RETENTION),
+                            key -> Keys.get(key).standard())));
             // The port may be in use for a moment, because outgoing connections get ports from the same range.
             promptly("the port of controller " + id)
                     .ignoreExceptionsMatching(BindException.class::isInstance)

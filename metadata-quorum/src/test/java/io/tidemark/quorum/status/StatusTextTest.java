@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Quantities;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.codec.RecordCodec;
 import io.tidemark.model.metadata.ClusterImage;

@@ -24,9 +24,11 @@ import io.tidemark.model.codec.proto.RefusedP;
 import io.tidemark.model.codec.proto.RegisterBrokerP;
 import io.tidemark.model.codec.proto.RenewReplicaP;
 import io.tidemark.model.codec.proto.ReportOutOfServiceP;
+import io.tidemark.model.codec.proto.RetirementP;
 import io.tidemark.model.codec.proto.TopicP;
 import io.tidemark.model.codec.proto.TopicResultP;
 import io.tidemark.model.codec.proto.TopicResultsP;
+import io.tidemark.model.codec.proto.UnpinP;
 import io.tidemark.model.codec.proto.UnregisterBrokerP;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ErrorCode;
@@ -119,6 +121,21 @@ public final class CommandCodec {
             builder.setAlterScramCredentials(AccessCommandCodec.of(alter));
         } else if (command instanceof QuorumCommand.AlterClientQuotas alter) {
             builder.setAlterClientQuotas(AccessCommandCodec.of(alter));
+        } else if (command instanceof QuorumCommand.RestoreTopic restore) {
+            builder.setRestoreTopic(UndoCodec.of(restore));
+        } else if (command instanceof QuorumCommand.PurgeTopics purge) {
+            builder.setPurgeTopics(UndoCodec.of(purge));
+        } else if (command instanceof QuorumCommand.SaveOffsets save) {
+            builder.setSaveOffsets(UndoCodec.of(save.topicId(), save.offsets()));
+        } else if (command instanceof QuorumCommand.MoveReplicas moves) {
+            builder.setMoveReplicas(BalanceCodec.of(moves));
+        } else if (command instanceof QuorumCommand.RetireBroker retire) {
+            builder.setRetireBroker(RetirementP.newBuilder()
+                    .setBroker(retire.brokerId())
+                    .setRetiring(retire.retiring())
+                    .setClient(retire.client()));
+        } else if (command instanceof QuorumCommand.Unpin unpin) {
+            builder.setUnpin(UnpinP.newBuilder().setTopic(unpin.topic()).setClient(unpin.client()));
         } else if (command instanceof QuorumCommand.AlterConfigs alter) {
             builder.setAlterConfigs(AdminCodec.of(alter));
         } else if (command instanceof QuorumCommand.ElectLeaders elect) {
@@ -173,6 +190,18 @@ public final class CommandCodec {
             case DELETE_ACLS -> AccessCommandCodec.deleteAcls(command.getDeleteAcls());
             case ALTER_SCRAM_CREDENTIALS -> AccessCommandCodec.alterCredentials(command.getAlterScramCredentials());
             case ALTER_CLIENT_QUOTAS -> AccessCommandCodec.alterQuotas(command.getAlterClientQuotas());
+            case RESTORE_TOPIC -> UndoCodec.restore(command.getRestoreTopic());
+            case PURGE_TOPICS -> UndoCodec.purge(command.getPurgeTopics());
+            case SAVE_OFFSETS -> UndoCodec.save(command.getSaveOffsets());
+            case MOVE_REPLICAS -> BalanceCodec.moves(command.getMoveReplicas());
+            case RETIRE_BROKER ->
+                new QuorumCommand.RetireBroker(
+                        command.getRetireBroker().getBroker(),
+                        command.getRetireBroker().getRetiring(),
+                        command.getRetireBroker().getClient());
+            case UNPIN ->
+                new QuorumCommand.Unpin(
+                        command.getUnpin().getTopic(), command.getUnpin().getClient());
             case ALTER_CONFIGS -> AdminCodec.alterConfigs(command.getAlterConfigs());
             case ELECT_LEADERS -> AdminCodec.electLeaders(command.getElectLeaders());
             case ALTER_REASSIGNMENTS -> AdminCodec.alterReassignments(command.getAlterReassignments());

@@ -35,7 +35,7 @@ public final class QueryCodec {
     /** A note is never longer than this, so longer answers are not parsed twice. */
     private static final int MAX_NOTE_BYTES = 64;
 
-    /** Far above the longest query, which has a few numbers. */
+    /** Above the longest query, which is a part of a report of loads. */
     private static final int MAX_QUERY_BYTES = 64 * 1024;
 
     private QueryCodec() {}
@@ -73,6 +73,10 @@ public final class QueryCodec {
             builder.setReadPart(ReadPartP.newBuilder().setId(read.id()).setOffset(read.offset()));
         } else if (query instanceof QuorumQuery.Members) {
             builder.setMembers(DoneP.getDefaultInstance());
+        } else if (query instanceof QuorumQuery.Load load) {
+            builder.setLoad(BalanceCodec.of(load));
+        } else if (query instanceof QuorumQuery.Balance) {
+            builder.setBalance(DoneP.getDefaultInstance());
         } else if (query instanceof QuorumQuery.Levels) {
             builder.setLevels(DoneP.getDefaultInstance());
         } else {
@@ -108,6 +112,8 @@ public final class QueryCodec {
                         query.getReadHistory().getMaxBytes());
             case READ_KEYFRAME -> new QuorumQuery.ReadKeyframe(query.getReadKeyframe());
             case MEMBERS -> new QuorumQuery.Members();
+            case LOAD -> Protos.reading("a report of loads", () -> BalanceCodec.load(query.getLoad()));
+            case BALANCE -> new QuorumQuery.Balance();
             case LEVELS -> new QuorumQuery.Levels();
             case READ_PART ->
                 new QuorumQuery.ReadPart(
@@ -390,7 +396,7 @@ public final class QueryCodec {
                 answer(bytes, QuorumQueryAnswerP.KindCase.KEYFRAME).getKeyframe());
     }
 
-    private static QuorumQueryAnswerP answer(byte[] bytes, QuorumQueryAnswerP.KindCase expected) {
+    static QuorumQueryAnswerP answer(byte[] bytes, QuorumQueryAnswerP.KindCase expected) {
         QuorumQueryAnswerP answer = Protos.message(QuorumQueryAnswerP.parser(), bytes, "an answer to a query");
         if (answer.getKindCase() == QuorumQueryAnswerP.KindCase.FAILURE) {
             throw new QueryFailedException(answer.getFailure());

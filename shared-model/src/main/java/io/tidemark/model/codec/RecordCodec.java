@@ -10,6 +10,7 @@ import io.tidemark.model.codec.proto.MetadataRecordP;
 import io.tidemark.model.codec.proto.PartitionChangedP;
 import io.tidemark.model.codec.proto.PartitionStateP;
 import io.tidemark.model.codec.proto.ProducerIdsAllocatedP;
+import io.tidemark.model.codec.proto.RetirementP;
 import io.tidemark.model.codec.proto.SeatReportsP;
 import io.tidemark.model.codec.proto.TopicP;
 import io.tidemark.model.metadata.BrokerState;
@@ -20,6 +21,7 @@ import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +127,11 @@ public final class RecordCodec {
                     .setBroker(allocated.brokerId())
                     .setEpoch(allocated.brokerEpoch())
                     .setNextProducerId(allocated.nextProducerId()));
+        } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
+            builder.setUndo(UndoCodec.of(ofUndo));
+        } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
+            builder.setBrokerRetiring(
+                    RetirementP.newBuilder().setBroker(retirement.brokerId()).setRetiring(retirement.retiring()));
         } else {
             builder.setAccess(AccessCodec.of(record));
         }
@@ -170,6 +177,11 @@ public final class RecordCodec {
                         record.getProducerIdsAllocated().getBroker(),
                         record.getProducerIdsAllocated().getEpoch(),
                         record.getProducerIdsAllocated().getNextProducerId());
+            case UNDO -> UndoCodec.record(record.getUndo());
+            case BROKER_RETIRING ->
+                new MetadataRecord.BrokerRetiring(
+                        record.getBrokerRetiring().getBroker(),
+                        record.getBrokerRetiring().getRetiring());
             case ACCESS -> AccessCodec.record(record.getAccess());
             case KIND_NOT_SET ->
                 throw new UnreadableException("a metadata record has a kind that this version does not know");
@@ -278,6 +290,9 @@ public final class RecordCodec {
                 .setFloor(Protos.of(state.floor()));
         state.unproven().forEach(report -> builder.addUnproven(Protos.of(report)));
         state.history().elections().forEach(election -> builder.addElections(Protos.of(election)));
+        if (state.placing().pinned() || state.placing().moving()) {
+            builder.setPlacing(BalanceCodec.of(state.placing()));
+        }
         if (state.history().uncommittedFrom() != -1) {
             builder.setUncommittedFrom(state.history().uncommittedFrom());
         }
@@ -304,7 +319,8 @@ public final class RecordCodec {
                 0,
                 new LeaderHistory(
                         state.getElectionsList().stream().map(Protos::election).toList(),
-                        state.hasUncommittedFrom() ? state.getUncommittedFrom() : -1));
+                        state.hasUncommittedFrom() ? state.getUncommittedFrom() : -1),
+                state.hasPlacing() ? BalanceCodec.placing(state.getPlacing()) : Placing.FREE);
     }
 
     private static PartitionChangedP of(MetadataRecord.PartitionChanged change) {
@@ -333,6 +349,9 @@ public final class RecordCodec {
         }
         if (change.removing() != null) {
             builder.setRemoving(Protos.ids(change.removing()));
+        }
+        if (change.placing() != null) {
+            builder.setPlacing(BalanceCodec.of(change.placing()));
         }
         if (change.floor() != null) {
             builder.setFloor(Protos.of(change.floor()));
@@ -364,7 +383,8 @@ public final class RecordCodec {
                 change.hasRemoving() ? change.getRemoving().getIdsList() : null,
                 change.hasFloor() ? Protos.floor(change.getFloor()) : null,
                 unproven,
-                change.getLongerLog());
+                change.getLongerLog(),
+                change.hasPlacing() ? BalanceCodec.placing(change.getPlacing()) : null);
     }
 
     static ConfigSetP of(ConfigResource resource, String key, String value) {

@@ -49,12 +49,18 @@ public final class SnapshotCodec {
                 builder.addConfigs(RecordCodec.of(resource, value.getKey(), value.getValue()));
             }
         }
-        for (TopicState topic : image.topics().values()) {
+        for (TopicState topic : image.allTopics()) {
             builder.addTopics(TopicP.newBuilder().setName(topic.name()).setId(Protos.of(topic.id())));
             for (PartitionState partition : topic.partitions()) {
                 builder.addPartitions(RecordCodec.of(partition));
             }
         }
+        image.undo().deletions().forEach(deletion -> builder.addDeletions(UndoCodec.of(deletion)));
+        image.undo()
+                .topicsWithOffsets()
+                .forEach(id ->
+                        builder.addSavedOffsets(UndoCodec.of(id, image.undo().offsets(id))));
+        image.retiring().forEach(builder::addRetiring);
         image.access().asRecords(record -> builder.addAccess(AccessCodec.of(record)));
         return builder.build();
     }
@@ -87,6 +93,9 @@ public final class SnapshotCodec {
                 .forEach(config -> builder.restore(RecordCodec.resource(config), config.getKey(), config.getValue()));
         snapshot.getTopicsList().forEach(topic -> builder.restore(topic.getName(), Protos.topicId(topic.getId())));
         snapshot.getPartitionsList().forEach(partition -> builder.restore(RecordCodec.partition(partition)));
+        snapshot.getDeletionsList().forEach(deletion -> builder.restore(UndoCodec.deletion(deletion)));
+        snapshot.getSavedOffsetsList().forEach(saved -> builder.restore(UndoCodec.saved(saved)));
+        snapshot.getRetiringList().forEach(builder::restoreRetiring);
         snapshot.getAccessList().forEach(record -> builder.restoreAccess(AccessCodec.record(record)));
         return builder.build();
     }

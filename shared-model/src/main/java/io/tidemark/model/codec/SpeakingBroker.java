@@ -6,6 +6,7 @@ import io.tidemark.model.codec.proto.AlterPartitionP;
 import io.tidemark.model.codec.proto.BrokerRefP;
 import io.tidemark.model.codec.proto.BrokerStateP;
 import io.tidemark.model.codec.proto.HeartbeatP;
+import io.tidemark.model.codec.proto.LoadP;
 import io.tidemark.model.codec.proto.QuorumCommandP;
 import io.tidemark.model.codec.proto.QuorumQueryP;
 import io.tidemark.model.codec.proto.RegisterBrokerP;
@@ -35,8 +36,11 @@ public final class SpeakingBroker {
             QuorumCommandP.ALLOCATE_PRODUCER_IDS_FIELD_NUMBER,
             List.of(BrokerRefP.BROKER_FIELD_NUMBER));
 
-    private static final Map<Integer, List<Integer>> QUERIES =
-            Map.of(QuorumQueryP.HEARTBEAT_FIELD_NUMBER, List.of(HeartbeatP.BROKER_FIELD_NUMBER));
+    private static final Map<Integer, List<Integer>> QUERIES = Map.of(
+            QuorumQueryP.HEARTBEAT_FIELD_NUMBER,
+            List.of(HeartbeatP.BROKER_FIELD_NUMBER),
+            QuorumQueryP.LOAD_FIELD_NUMBER,
+            List.of(LoadP.BROKER_FIELD_NUMBER));
 
     private SpeakingBroker() {}
 
@@ -45,7 +49,7 @@ public final class SpeakingBroker {
         return find(command, COMMANDS);
     }
 
-    /** Empty for all queries but heartbeats. Throws {@link UnreadableException} for damage and for several kinds. */
+    /** Empty for all queries but heartbeats and loads. Throws {@link UnreadableException} for damage and for several kinds. */
     public static OptionalInt ofQuery(ByteBuffer query) {
         return find(query, QUERIES);
     }

@@ -77,6 +77,9 @@ public final class BrokerKeys {
         } else if (GroupKeys.DYNAMIC.contains(key)) {
             return !key.endsWith(".enable") || value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false");
         }
+        if (!OWN.get(key).choices().isEmpty()) {
+            return OWN.get(key).choices().contains(value);
+        }
         Key.Range range = OWN.get(key).range();
         return range == null
                 ? parses(value, key.equals(CleanerConfig.RATE) ? CleanerConfig::rate : AddressCounts::parse)

@@ -1,5 +1,6 @@
 package io.tidemark.model.metadata;
 
+import com.google.common.collect.Iterables;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -38,6 +39,9 @@ public final class ClusterImage {
             PersistentHashSet.empty(),
             PersistentHashSet.empty(),
             AccessState.EMPTY,
+            PersistentHashMap.empty(),
+            UndoState.EMPTY,
+            PersistentHashSet.empty(),
             0);
 
     private final long index;
@@ -62,6 +66,11 @@ public final class ClusterImage {
     private final ImSet<PartitionId> leaderless;
     private final ImSet<PartitionId> reassigning;
     private final AccessState access;
+    /** These are neither in {@link #topics} nor in {@link #topicIds}. */
+    private final ImMap<TopicId, TopicState> hidden;
+
+    private final UndoState undo;
+    private final ImSet<Integer> retiring;
     /** Sum of the digests of all brokers, topics, partitions, configuration values and levels of other features. */
     private final long valueDigest;
 
@@ -81,6 +90,9 @@ public final class ClusterImage {
             ImSet<PartitionId> leaderless,
             ImSet<PartitionId> reassigning,
             AccessState access,
+            ImMap<TopicId, TopicState> hidden,
+            UndoState undo,
+            ImSet<Integer> retiring,
             long valueDigest) {
         this.index = index;
         this.tip = tip;
@@ -97,6 +109,9 @@ public final class ClusterImage {
         this.leaderless = leaderless;
         this.reassigning = reassigning;
         this.access = access;
+        this.hidden = hidden;
+        this.undo = undo;
+        this.retiring = retiring;
         this.valueDigest = valueDigest;
     }
 
@@ -132,6 +147,9 @@ public final class ClusterImage {
                 EMPTY.leaderless,
                 EMPTY.reassigning,
                 EMPTY.access,
+                EMPTY.hidden,
+                EMPTY.undo,
+                retiring,
                 0);
     }
 
@@ -141,6 +159,9 @@ public final class ClusterImage {
                 && topics == earlier.topics
                 && configs == earlier.configs
                 && access == earlier.access
+                && hidden == earlier.hidden
+                && undo == earlier.undo
+                && retiring == earlier.retiring
                 && level == earlier.level
                 && featureLevels == earlier.featureLevels;
     }
@@ -193,6 +214,7 @@ public final class ClusterImage {
     public long digest() {
         return valueDigest
                 + access.digest()
+                + undo.digest()
                 + StateDigest.of("tip", tip)
                 + StateDigest.of("level", level)
                 + (historyId == 0 ? 0 : StateDigest.of("history", historyId))
@@ -209,6 +231,7 @@ public final class ClusterImage {
         return brokers.get(id);
     }
 
+    /** The topics that clients see. Like both methods {@code topic}, this omits the hidden ones. */
     public Map<TopicId, TopicState> topics() {
         return topics;
     }
@@ -224,9 +247,38 @@ public final class ClusterImage {
         return id == null ? null : topics.get(id);
     }
 
-    /** The partition, or null. */
+    public Map<TopicId, TopicState> hiddenTopics() {
+        return hidden;
+    }
+
+    /** The topic with that id, also if it is hidden, or null. Not for the requests of clients. */
+    public TopicState anyTopic(TopicId id) {
+        TopicState topic = topics.get(id);
+        return topic != null ? topic : hidden.get(id);
+    }
+
+    /** Like {@link #anyTopic(TopicId)}. Every topic also answers to its {@link HiddenName}. */
+    public TopicState anyTopic(String name) {
+        return HiddenName.is(name) ? anyTopic(HiddenName.idIn(name)) : topic(name);
+    }
+
+    /** The visible topics and the hidden ones, in an order that depends on their ids alone. */
+    public Iterable<TopicState> allTopics() {
+        return Iterables.transform(Iterables.concat(topics, hidden), Map.Entry::getValue);
+    }
+
+    public UndoState undo() {
+        return undo;
+    }
+
+    /** The brokers that the balancer empties. */
+    public ImSet<Integer> retiring() {
+        return retiring;
+    }
+
+    /** The partition, also of a hidden topic, or null. */
     public PartitionState partition(PartitionId id) {
-        TopicState topic = topics.get(id.topicId());
+        TopicState topic = anyTopic(id.topicId());
         return topic == null ? null : topic.partition(id.partition());
     }
 
@@ -301,6 +353,10 @@ public final class ClusterImage {
 
     ImMap<TopicId, TopicState> topicMap() {
         return topics;
+    }
+
+    ImMap<TopicId, TopicState> hiddenMap() {
+        return hidden;
     }
 
     ImMap<String, TopicId> topicIdMap() {

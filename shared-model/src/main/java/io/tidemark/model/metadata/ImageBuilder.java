@@ -1,5 +1,6 @@
 package io.tidemark.model.metadata;
 
+import com.google.common.collect.Iterables;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -27,6 +28,9 @@ public final class ImageBuilder {
     private ImSet<PartitionId> leaderless;
     private ImSet<PartitionId> reassigning;
     private AccessState access;
+    private ImMap<TopicId, TopicState> hidden;
+    private UndoState undo;
+    private ImSet<Integer> retiring;
     private long valueDigest;
 
     public ImageBuilder(ClusterImage image, long index) {
@@ -45,6 +49,9 @@ public final class ImageBuilder {
         this.leaderless = image.leaderlessSet();
         this.reassigning = image.reassigningSet();
         this.access = image.access();
+        this.hidden = image.hiddenMap();
+        this.undo = image.undo();
+        this.retiring = image.retiring();
         this.valueDigest = image.valueDigest();
     }
 
@@ -71,6 +78,9 @@ public final class ImageBuilder {
                 leaderless,
                 reassigning,
                 access,
+                hidden,
+                undo,
+                retiring,
                 valueDigest);
     }
 
@@ -111,6 +121,18 @@ public final class ImageBuilder {
         access = access.with(record);
     }
 
+    public void restore(Deletion deletion) {
+        undo = undo.with(deletion);
+    }
+
+    public void restore(MetadataRecord.OffsetsSaved saved) {
+        undo = undo.with(saved);
+    }
+
+    public void restoreRetiring(int broker) {
+        retire(broker, true);
+    }
+
     // ---- the fold ----
 
     void apply(MetadataRecord record) {
@@ -147,8 +169,46 @@ public final class ImageBuilder {
         } else if (record instanceof MetadataRecord.HistoryBegun begun) {
             Check.that(historyId == 0, "a history begins once", historyId, begun.id());
             historyId = begun.id();
+        } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
+            applyUndo(ofUndo);
+        } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
+            retire(retirement.brokerId(), retirement.retiring());
         } else {
             access = access.with(record);
+        }
+    }
+
+    private void applyUndo(MetadataRecord.OfUndo record) {
+        TopicState topic = topic(record.topicId());
+        Check.that(topic != null, "unknown topic %s", record.topicId());
+        if (record instanceof MetadataRecord.TopicHidden hiding) {
+            rename(topic, HiddenName.of(topic.id()));
+            undo = undo.hidden(hiding, topic.name());
+        } else if (record instanceof MetadataRecord.TopicRestored restored) {
+            rename(topic, restored.name());
+            undo = undo.restored(restored);
+        } else if (record instanceof MetadataRecord.OffsetsSaved saved) {
+            undo = undo.with(saved);
+        } else {
+            undo = undo.withoutOffsets(topic.id());
+        }
+    }
+
+    /** The new leader epochs end the requests that wait under the old name. */
+    private void rename(TopicState topic, String name) {
+        Check.that(topic.hidden() != HiddenName.is(name), "a topic is hidden and restored in turns: %s", name);
+        leave(topic).forEach((key, value) -> setConfig(ConfigResource.topic(name), key, value));
+        enter(new TopicState(name, topic.id(), topic.partitions()));
+        for (PartitionState state : topic.partitions()) {
+            change(new MetadataRecord.PartitionChanged(
+                    state.id(), state.leader(), null, null, null, null, null, null, null, null, null));
+        }
+    }
+
+    private void retire(int broker, boolean retires) {
+        if (retiring.contains(broker) != retires) {
+            retiring = retires ? retiring.put(broker) : retiring.without(broker);
+            valueDigest += (retires ? 1 : -1) * StateDigest.of("retiring", broker);
         }
     }
 
@@ -191,18 +251,38 @@ public final class ImageBuilder {
     private void unregister(BrokerState broker) {
         valueDigest -= StateDigest.of(broker);
         brokers = brokers.without(broker.id());
+        retire(broker.id(), false);
     }
 
     private void createTopic(String name, TopicId id) {
-        Check.that(topics.get(id) == null && topicIds.get(name) == null, "topic %s exists already", name);
-        TopicState topic = TopicState.created(name, id);
-        topics = topics.assoc(id, topic);
-        topicIds = topicIds.assoc(name, id);
+        enter(TopicState.created(name, id));
+    }
+
+    private void enter(TopicState topic) {
+        Check.that(
+                topic(topic.id()) == null && topicIds.get(topic.name()) == null,
+                "topic %s exists already",
+                topic.name());
+        store(topic);
+        topicIds = topic.hidden() ? topicIds : topicIds.assoc(topic.name(), topic.id());
         valueDigest += StateDigest.ofTopic(topic);
     }
 
-    private void deleteTopic(TopicId id) {
+    private TopicState topic(TopicId id) {
         TopicState topic = topics.get(id);
+        return topic != null ? topic : hidden.get(id);
+    }
+
+    private void store(TopicState topic) {
+        if (topic.hidden()) {
+            hidden = hidden.assoc(topic.id(), topic);
+        } else {
+            topics = topics.assoc(topic.id(), topic);
+        }
+    }
+
+    private void deleteTopic(TopicId id) {
+        TopicState topic = topic(id);
         Check.that(topic != null, "unknown topic %s", id);
         for (PartitionState partition : topic.partitions()) {
             valueDigest -= StateDigest.of(partition);
@@ -210,6 +290,12 @@ public final class ImageBuilder {
             reassigning = reassigning.without(partition.id());
             partition.replicas().forEach(broker -> unindex(broker, partition.id()));
         }
+        leave(topic);
+        undo = undo.without(id);
+    }
+
+    /** Removes the topic under its present name, and returns its configuration. The indices keep its partitions. */
+    private Map<String, String> leave(TopicState topic) {
         ConfigResource resource = ConfigResource.topic(topic.name());
         ImMap<String, String> values = configs.get(resource);
         if (values != null) {
@@ -219,8 +305,10 @@ public final class ImageBuilder {
             configs = configs.without(resource);
         }
         valueDigest -= StateDigest.ofTopic(topic);
-        topics = topics.without(id);
+        topics = topics.without(topic.id());
+        hidden = hidden.without(topic.id());
         topicIds = topicIds.without(topic.name());
+        return values == null ? Map.of() : values;
     }
 
     private void put(BrokerState broker) {
@@ -230,12 +318,12 @@ public final class ImageBuilder {
     }
 
     private void put(PartitionState after) {
-        TopicState topic = topics.get(after.id().topicId());
+        TopicState topic = topic(after.id().topicId());
         Check.that(topic != null, "partition of an unknown topic: %s", after.id());
         PartitionState before = topic.partition(after.id().partition());
         check(after);
         valueDigest += StateDigest.of(after) - (before == null ? 0 : StateDigest.of(before));
-        topics = topics.assoc(topic.id(), topic.with(after));
+        store(topic.with(after));
         if (before == null || !before.replicas().equals(after.replicas())) {
             if (before != null) {
                 before.replicas().forEach(broker -> unindex(broker, after.id()));
@@ -313,10 +401,10 @@ public final class ImageBuilder {
         if (set.resource().type() == ConfigResource.Type.TOPIC) {
             TopicId id = topicIds.get(set.resource().name());
             if (id != null) {
-                deriveMinIsr(topics.get(id));
+                deriveMinIsr(topic(id));
             }
         } else if (set.resource().equals(ConfigResource.CLUSTER_DEFAULT)) {
-            for (Map.Entry<TopicId, TopicState> topic : topics) {
+            for (Map.Entry<TopicId, TopicState> topic : Iterables.concat(topics, hidden)) {
                 deriveMinIsr(topic.getValue());
             }
         }
@@ -332,7 +420,7 @@ public final class ImageBuilder {
     }
 
     private int minIsrOf(PartitionState partition) {
-        TopicState topic = topics.get(partition.id().topicId());
+        TopicState topic = topic(partition.id().topicId());
         Check.that(topic != null, "partition %s of an unknown topic", partition.id());
         ImMap<String, String> own = configs.get(ConfigResource.topic(topic.name()));
         String configured = own == null ? null : own.get(ClusterImage.MIN_ISR_KEY);
@@ -355,7 +443,7 @@ public final class ImageBuilder {
     }
 
     private PartitionState require(PartitionId id) {
-        TopicState topic = topics.get(id.topicId());
+        TopicState topic = topic(id.topicId());
         PartitionState partition = topic == null ? null : topic.partition(id.partition());
         Check.that(partition != null, "change of an unknown partition %s", id);
         return partition;

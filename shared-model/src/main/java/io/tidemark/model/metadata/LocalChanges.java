@@ -30,11 +30,8 @@ public record LocalChanges(
         List<PartitionState> changed = new ArrayList<>();
         List<PartitionId> removed = new ArrayList<>();
         Set<PartitionId> touched = new HashSet<>();
-        // Iterate over the maps, not their entry sets: those are built anew on each call, in an order that depends on
-        // the values.
-        for (Map.Entry<TopicId, TopicState> entry : after.topicMap()) {
-            TopicState old = before.topic(entry.getKey());
-            TopicState now = entry.getValue();
+        for (TopicState now : after.allTopics()) {
+            TopicState old = before.anyTopic(now.id());
             if (old == now) {
                 continue;
             }
@@ -52,9 +49,9 @@ public record LocalChanges(
                 }
             }
         }
-        for (Map.Entry<TopicId, TopicState> entry : before.topicMap()) {
-            if (after.topic(entry.getKey()) == null) {
-                for (PartitionState state : entry.getValue().partitions()) {
+        for (TopicState old : before.allTopics()) {
+            if (after.anyTopic(old.id()) == null) {
+                for (PartitionState state : old.partitions()) {
                     if (state.replicas().contains(brokerId)) {
                         removed.add(state.id());
                     }

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * 3       ACLs, SCRAM credentials and client quotas; transactions
  * 4       the comparison of logs after the loss of a whole ISR; settled offsets, and compacted logs without
  *         tombstones, markers and transactional flags; the health ports of brokers; streams groups;
- *         share groups; subscriptions to clients' metrics; protected topics
+ *         share groups; subscriptions to clients' metrics; protected topics; undo; the balancer
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -87,7 +87,23 @@ public final class MetadataLevel {
     /** The topic setting {@link Protection#KEY}, which an older node would not enforce. */
     public static final int PROTECTION = 4;
 
+    /** Hidden topics, their logs under hidden names, and saved offsets. */
+    public static final int UNDO = 4;
+
+    /** Reports of loads, the balancer's moves, pins, and retiring brokers. */
+    public static final int BALANCER = 4;
+
     private MetadataLevel() {}
+
+    /** Explains why a cluster of that level keeps no deleted topics; null if it can. */
+    public static String undoProblem(int level) {
+        return lacks("restores of deleted topics", UNDO, level);
+    }
+
+    /** Explains why a cluster of that level has no balancer; null if it has. */
+    public static String balancerProblem(int level) {
+        return lacks("balancing and retiring", BALANCER, level);
+    }
 
     /** Explains why a cluster of that level has no protected topics; null if it has. */
     public static String protectionProblem(int level) {

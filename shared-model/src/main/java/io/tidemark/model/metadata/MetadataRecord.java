@@ -84,7 +84,8 @@ public sealed interface MetadataRecord {
             List<Integer> removing,
             Floor floor,
             List<SeatReport> unproven,
-            boolean longerLog)
+            boolean longerLog,
+            Placing placing)
             implements MetadataRecord {
         public PartitionChanged(
                 PartitionId id,
@@ -98,7 +99,20 @@ public sealed interface MetadataRecord {
                 List<Integer> removing,
                 Floor floor,
                 List<SeatReport> unproven) {
-            this(id, leader, isr, elr, lastKnownElr, recovering, replicas, adding, removing, floor, unproven, false);
+            this(
+                    id,
+                    leader,
+                    isr,
+                    elr,
+                    lastKnownElr,
+                    recovering,
+                    replicas,
+                    adding,
+                    removing,
+                    floor,
+                    unproven,
+                    false,
+                    null);
         }
     }
 
@@ -124,4 +138,23 @@ public sealed interface MetadataRecord {
 
     /** Sets the secret for the salts of unknown users (U2.6), once, in the entry of the first credential. */
     record ClusterSecretSet(Secret secret) implements MetadataRecord {}
+
+    /** Begins or ends the retirement of a broker. Needs {@link MetadataLevel#BALANCER}. */
+    record BrokerRetiring(int brokerId, boolean retiring) implements MetadataRecord {}
+
+    /** The records that need {@link MetadataLevel#UNDO}. */
+    sealed interface OfUndo extends MetadataRecord {
+        TopicId topicId();
+    }
+
+    /** Gives a topic its {@link HiddenName}, and begins a leader epoch in each of its partitions (R7.84). */
+    record TopicHidden(TopicId topicId, long timeMs, String client, long untilMs) implements OfUndo {}
+
+    /** Gives a hidden topic a name, and begins a leader epoch in each of its partitions (R7.85). */
+    record TopicRestored(TopicId topicId, String name, long offsetsUntilMs) implements OfUndo {}
+
+    record OffsetsSaved(TopicId topicId, List<SavedOffset> offsets) implements OfUndo {}
+
+    /** Removes all saved offsets of a topic. */
+    record OffsetsDropped(TopicId topicId) implements OfUndo {}
 }

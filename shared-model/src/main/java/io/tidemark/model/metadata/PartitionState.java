@@ -40,7 +40,8 @@ public record PartitionState(
         Floor floor,
         List<SeatReport> unproven,
         int minIsr,
-        LeaderHistory history) {
+        LeaderHistory history,
+        Placing placing) {
 
     public static final int NO_LEADER = -1;
 
@@ -85,7 +86,8 @@ public record PartitionState(
                 floor,
                 unproven,
                 minIsr,
-                LeaderHistory.NONE);
+                LeaderHistory.NONE,
+                Placing.FREE);
     }
 
     /** A new partition: LE 0, PE 0, not recovering, empty ELR (R7.46, R7.80). */
@@ -114,6 +116,11 @@ public record PartitionState(
     /** True while a reassignment is in progress (R7.60). */
     public boolean reassigning() {
         return !adding.isEmpty() || !removing.isEmpty();
+    }
+
+    /** True if the balancer is adding a replica on that broker. */
+    public boolean isMovingTo(int broker) {
+        return placing.moving() && adding.contains(broker);
     }
 
     /** The number of replicas that the partition has, or will have after the reassignment in progress. */
@@ -181,7 +188,28 @@ public record PartitionState(
                 orElse(change.floor(), floor),
                 orElse(change.unproven(), unproven),
                 minIsr,
-                history);
+                history,
+                orElse(change.placing(), placing));
+    }
+
+    public PartitionState withPlacing(Placing value) {
+        return new PartitionState(
+                id,
+                replicas,
+                isr,
+                elr,
+                lastKnownElr,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                recovering,
+                adding,
+                removing,
+                floor,
+                unproven,
+                minIsr,
+                history,
+                value);
     }
 
     PartitionState withHistory(LeaderHistory value) {
@@ -202,7 +230,8 @@ public record PartitionState(
                         floor,
                         unproven,
                         minIsr,
-                        value);
+                        value,
+                        placing);
     }
 
     /** Returns the state with that effective min ISR and the matching floor (B1 rule 1) and history. */
@@ -226,7 +255,8 @@ public record PartitionState(
                         kept,
                         unproven,
                         value,
-                        leaders);
+                        leaders,
+                        placing);
     }
 
     /**
@@ -256,7 +286,8 @@ public record PartitionState(
                         waits ? floor : Floor.NONE,
                         waits ? unproven : List.of(),
                         value,
-                        history)
+                        history,
+                        placing)
                 .withMinIsr(value);
     }
 

@@ -188,6 +188,31 @@ public sealed interface QuorumCommand {
 
     record TopicRef(String name, TopicId topicId) {}
 
+    /**
+     * Brings a hidden topic back (R7.85).
+     *
+     * @param replace true if a topic that has the name is hidden in turn
+     * @param offsetsMs how long the saved offsets stay from now on
+     */
+    record RestoreTopic(Deletion.Ref deletion, String name, boolean replace, long offsetsMs, String client)
+            implements QuorumCommand {}
+
+    /** Erases hidden topics, and the saved offsets of restored ones (R7.87). The active controller gives a reason. */
+    record PurgeTopics(List<Deletion.Ref> deletions, String reason, String client) implements QuorumCommand {}
+
+    record SaveOffsets(TopicId topicId, List<SavedOffset> offsets) implements QuorumCommand {}
+
+    /** The moves of the balancer that have the same cause (R7.111). */
+    record MoveReplicas(List<ReplicaMove> moves, String why) implements QuorumCommand, Duty {}
+
+    /** @param reason NONE cancels the move, and LEADERS only exchanges the places of two replicas */
+    record ReplicaMove(PartitionId id, int partitionEpoch, int from, int to, MoveReason reason) {}
+
+    record RetireBroker(int brokerId, boolean retiring, String client) implements QuorumCommand {}
+
+    /** Leaves the partitions of a topic to the balancer; those of all topics if the name is empty. */
+    record Unpin(String topic, String client) implements QuorumCommand {}
+
     record CreatePartitions(List<Growth> topics, boolean validateOnly, String client) implements QuorumCommand {}
 
     /** {@code count} is the new total; {@code assignment} has the replicas of the added partitions or is empty. */

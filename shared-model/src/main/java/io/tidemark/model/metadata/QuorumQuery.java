@@ -1,5 +1,6 @@
 package io.tidemark.model.metadata;
 
+import io.tidemark.model.PartitionId;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -238,4 +239,41 @@ public sealed interface QuorumQuery {
      *     observations allow
      */
     record Member(int id, String address, long endIndex, long seenMs, long caughtUpMs) {}
+
+    /**
+     * One part of a broker's report to the balancer. The answer is the write rate of the moving partitions that the broker
+     * leads or receives. Rates are bytes per second.
+     *
+     * @param moveRate the broker's present limit for moves
+     * @param first the place of this part's first replica among the {@code total} of the report
+     */
+    record Load(
+            int brokerId,
+            long brokerEpoch,
+            DiskLoad disk,
+            long moveRate,
+            int first,
+            int total,
+            List<ReplicaLoad> replicas)
+            implements QuorumQuery {
+        /** The longest time between two reports. */
+        public static final long EVERY_MS = 30_000;
+
+        /** Keeps a part below the largest query. */
+        public static final int MOST_REPLICAS = 1_000;
+    }
+
+    /** @param capacity 0 if the volume does not report its size */
+    record DiskLoad(long capacity, long free, boolean lacksReserve) {
+        /** The fraction that is in use. */
+        public double used() {
+            return capacity <= 0 ? 0 : 1 - (double) free / capacity;
+        }
+    }
+
+    /** The rates are those of clients at this replica, since the last report. */
+    record ReplicaLoad(PartitionId id, long bytes, long writeRate, long readRate) {}
+
+    /** Asks the active controller for a {@link BalanceReport}. */
+    record Balance() implements QuorumQuery {}
 }

@@ -2,6 +2,7 @@ package io.tidemark.model.metadata;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import io.tidemark.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
@@ -60,6 +61,10 @@ final class StateDigest {
         put(hasher, partition.adding());
         put(hasher, partition.removing());
         partition.unproven().forEach(report -> put(hasher, report));
+        if (partition.placing().pinned() || partition.placing().moving()) {
+            hasher.putBoolean(partition.placing().pinned())
+                    .putInt(partition.placing().move().ordinal());
+        }
         if (partition.history().uncommittedFrom() >= 0) {
             hasher.putInt(partition.history().uncommittedFrom());
         }
@@ -76,6 +81,31 @@ final class StateDigest {
         put(hasher, resource.name());
         put(hasher, key);
         put(hasher, value);
+        return hasher.hash().asLong();
+    }
+
+    static long of(Deletion deletion) {
+        Hasher hasher = start('D')
+                .putLong(deletion.topicId().high())
+                .putLong(deletion.topicId().low())
+                .putInt(deletion.turn())
+                .putLong(deletion.timeMs())
+                .putLong(deletion.untilMs());
+        deletion.names().forEach(name -> put(hasher, name));
+        put(hasher, deletion.client());
+        return hasher.hash().asLong();
+    }
+
+    static long of(TopicId topic, SavedOffset offset) {
+        Hasher hasher = start('O')
+                .putLong(topic.high())
+                .putLong(topic.low())
+                .putInt(offset.partition())
+                .putLong(offset.offset())
+                .putInt(offset.leaderEpoch())
+                .putLong(offset.timeMs());
+        put(hasher, offset.group());
+        put(hasher, offset.metadata());
         return hasher.hash().asLong();
     }
 

@@ -12,6 +12,11 @@ public record TopicState(String name, TopicId id, ImList<PartitionState> partiti
         return new TopicState(name, id, PersistentVector.empty());
     }
 
+    /** True if the topic was deleted, and can be restored. */
+    public boolean hidden() {
+        return HiddenName.is(name);
+    }
+
     /** The partition with that number, or null. */
     public PartitionState partition(int number) {
         return number >= 0 && number < partitions.size() ? partitions.get(number) : null;

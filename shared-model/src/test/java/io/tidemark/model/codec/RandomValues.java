@@ -106,7 +106,8 @@ final class RandomValues {
                     state.floor(),
                     state.unproven(),
                     0,
-                    state.history());
+                    state.history(),
+                    state.placing());
         } else if (raw.isSealed()) {
             Class<?>[] kinds = raw.getPermittedSubclasses();
             return value(kinds[random.nextInt(kinds.length)], owner);

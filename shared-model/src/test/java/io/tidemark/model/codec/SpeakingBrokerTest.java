@@ -20,7 +20,9 @@ class SpeakingBrokerTest {
     /** Returns the component brokerId, unless it names the broker that a client wants to remove. */
     private static OptionalInt speaker(Object request) throws ReflectiveOperationException {
         for (RecordComponent component : request.getClass().getRecordComponents()) {
-            if (component.getName().equals("brokerId") && !(request instanceof QuorumCommand.UnregisterBroker)) {
+            if (component.getName().equals("brokerId")
+                    && !(request instanceof QuorumCommand.UnregisterBroker
+                            || request instanceof QuorumCommand.RetireBroker)) {
                 return OptionalInt.of((Integer) component.getAccessor().invoke(request));
             }
         }

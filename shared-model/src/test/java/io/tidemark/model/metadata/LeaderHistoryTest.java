@@ -36,7 +36,7 @@ class LeaderHistoryTest {
     }
 
     private void change(Integer leader, List<Integer> isr, boolean unclean, boolean longerLog) {
-        fold(new PartitionChanged(ID, leader, isr, null, null, unclean, null, null, null, null, null, longerLog));
+        fold(new PartitionChanged(ID, leader, isr, null, null, unclean, null, null, null, null, null, longerLog, null));
     }
 
     private void elect(Integer leader, Integer... isr) {

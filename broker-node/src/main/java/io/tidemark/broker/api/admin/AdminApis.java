@@ -52,6 +52,12 @@ public final class AdminApis {
         Supplier<ClusterImage> image = broker.image();
         AlterConfigsHandlers alterConfigs =
                 new AlterConfigsHandlers(quorum, image, topicConfigs, broker.groups(), broker.brokerId());
+        OwnRequests own = new OwnRequests(
+                image,
+                quorum,
+                broker.members(),
+                new UndoAccess(broker.groups().offsetsRetentionMs()),
+                broker.blocking());
         return registerAccess(apis, broker, new AccessChanges(quorum, image))
                 .register(
                         ApiKeys.METADATA,
@@ -63,17 +69,17 @@ public final class AdminApis {
                         ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(image, broker.brokerId()))
                 .register(
                         ApiKeys.DESCRIBE_CONFIGS,
-                        new DescribeConfigsHandler(
+                        own.describing(new DescribeConfigsHandler(
                                 image,
                                 broker.brokerId(),
                                 new BrokerConfigs(broker.brokerId(), broker.config()),
                                 topicConfigs,
-                                broker.groups()))
+                                broker.groups())))
                 .register(
                         ApiKeys.CREATE_TOPICS,
                         new CreateTopicsHandler(image, quorum, topicConfigs, broker.defaultPartitions()))
                 .register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(image, quorum))
-                .register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, alterConfigs::incrementally)
+                .register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, own.altering(alterConfigs::incrementally))
                 .register(ApiKeys.ALTER_CONFIGS, alterConfigs::wholly)
                 .register(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(image))
                 .register(ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(image, quorum))

@@ -1,13 +1,13 @@
 package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.HashedRows;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -190,7 +190,7 @@ final class CreateTopicsHandler implements ApiHandler {
         for (TopicChange.Outcome outcome : outcomes) {
             CreatableTopicResult result = new CreatableTopicResult()
                     .setName(outcome.name())
-                    .setTopicId(ClusterView.uuid(outcome.topicId()))
+                    .setTopicId(KafkaIds.uuid(outcome.topicId()))
                     .setErrorCode(outcome.error().code())
                     .setErrorMessage(outcome.message());
             if (outcome.error() == Errors.NONE

@@ -1,7 +1,6 @@
 package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.HashedRows;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.security.access.Rights;
@@ -9,6 +8,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -115,7 +115,7 @@ final class DeleteTopicsHandler implements ApiHandler {
         if (request.version() >= FIRST_WITH_TOPIC_IDS) {
             for (DeleteTopicState topic : request.data().topics()) {
                 topics.add(new QuorumCommand.TopicRef(
-                        topic.name() == null ? "" : topic.name(), ClusterView.topicId(topic.topicId())));
+                        topic.name() == null ? "" : topic.name(), KafkaIds.topicId(topic.topicId())));
             }
         } else {
             request.data().topicNames().forEach(name -> topics.add(new QuorumCommand.TopicRef(name, TopicId.ZERO)));
@@ -136,7 +136,7 @@ final class DeleteTopicsHandler implements ApiHandler {
             response.responses()
                     .add(new DeletableTopicResult()
                             .setName(nameless ? null : outcome.name())
-                            .setTopicId(ClusterView.uuid(outcome.topicId()))
+                            .setTopicId(KafkaIds.uuid(outcome.topicId()))
                             .setErrorCode(error(outcome.error(), version).code())
                             .setErrorMessage(outcome.message()));
         }

@@ -56,7 +56,7 @@ public final class DescribeLogDirsHandler implements ApiHandler {
             loop.execute(() -> {
                 Map<LogName, DescribeLogDirsPartition> here = new TreeMap<>();
                 for (PartitionHost host : loop.hosts()) {
-                    if (asked.test(host.name())) {
+                    if (!host.hidden() && asked.test(host.name())) {
                         here.put(
                                 host.name(),
                                 new DescribeLogDirsPartition()

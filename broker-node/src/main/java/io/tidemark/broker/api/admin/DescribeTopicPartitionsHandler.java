@@ -9,6 +9,7 @@ import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -126,7 +127,7 @@ final class DescribeTopicPartitionsHandler implements ApiHandler {
         }
         return new DescribeTopicPartitionsResponseTopic()
                 .setName(topic.name())
-                .setTopicId(ClusterView.uuid(topic.id()))
+                .setTopicId(KafkaIds.uuid(topic.id()))
                 .setIsInternal(Topic.isInternal(topic.name()))
                 .setPartitions(partitions);
     }

@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -116,7 +117,7 @@ final class MetadataHandler implements ApiHandler {
             }
         }
         for (Uuid id : ids) {
-            TopicState topic = view.image().topic(ClusterView.topicId(id));
+            TopicState topic = view.image().topic(KafkaIds.topicId(id));
             if (topic == null) {
                 response.topics().add(unknown(null, id, Errors.UNKNOWN_TOPIC_ID));
             } else if (rights.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
@@ -170,7 +171,7 @@ final class MetadataHandler implements ApiHandler {
             TopicState topic, ClusterView view, MetadataRequest request, Rights rights) {
         MetadataResponseTopic result = new MetadataResponseTopic()
                 .setName(topic.name())
-                .setTopicId(ClusterView.uuid(topic.id()))
+                .setTopicId(KafkaIds.uuid(topic.id()))
                 .setIsInternal(Topic.isInternal(topic.name()))
                 .setPartitions(new ArrayList<>(topic.partitions().size()));
         for (PartitionState partition : topic.partitions()) {

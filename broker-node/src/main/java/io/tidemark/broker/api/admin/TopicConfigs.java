@@ -1,8 +1,12 @@
 package io.tidemark.broker.api.admin;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.tidemark.config.TopicKeys;
+import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,8 +30,14 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * cluster-wide default, this broker's file, and Kafka's default.
  */
 final class TopicConfigs {
-    /** B1: a key that Kafka's classes do not know. The controllers validate its values. */
-    private static final String RECOVERY_STRATEGY = "unclean.recovery.strategy";
+    /** The keys that Kafka's classes do not know. The controllers validate their values. */
+    private static final Map<String, ConfigDef.Type> OURS = ImmutableMap.of(
+            "unclean.recovery.strategy",
+            ConfigDef.Type.STRING,
+            Protection.KEY,
+            ConfigDef.Type.BOOLEAN,
+            Deletion.RETENTION,
+            ConfigDef.Type.LONG);
 
     private final int brokerId;
     private final Map<String, String> brokerConfig;
@@ -69,8 +79,7 @@ final class TopicConfigs {
         }
         try {
             Map<String, String> kafkas = new HashMap<>(configs);
-            kafkas.remove(RECOVERY_STRATEGY);
-            kafkas.remove(Protection.KEY);
+            kafkas.keySet().removeAll(OURS.keySet());
             LogConfig.validate(kafkas);
             return null;
         } catch (ConfigException | InvalidConfigurationException e) {
@@ -101,23 +110,13 @@ final class TopicConfigs {
             origins.add(new Origin(brokerKey(key), fallback, ConfigSource.DEFAULT_CONFIG));
             values.add(new Value(key, definition.type, TopicKeys.documentation(key), origins));
         }
-        if (own.get(RECOVERY_STRATEGY) != null) {
-            List<Origin> origins = new ArrayList<>();
-            origins.add(new Origin(RECOVERY_STRATEGY, own.get(RECOVERY_STRATEGY), ConfigSource.TOPIC_CONFIG));
-            String fallback = clusterDefault.get(RECOVERY_STRATEGY);
-            if (fallback != null) {
-                origins.add(new Origin(RECOVERY_STRATEGY, fallback, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG));
+        Maps.filterKeys(OURS, key -> own.get(key) != null).forEach((key, type) -> {
+            List<Origin> origins = new ArrayList<>(List.of(new Origin(key, own.get(key), ConfigSource.TOPIC_CONFIG)));
+            if (BrokerDefaults.brokerKey(key) != null && clusterDefault.containsKey(key)) {
+                origins.add(new Origin(key, clusterDefault.get(key), ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG));
             }
-            values.add(new Value(
-                    RECOVERY_STRATEGY, ConfigDef.Type.STRING, TopicKeys.documentation(RECOVERY_STRATEGY), origins));
-        }
-        if (own.get(Protection.KEY) != null) {
-            values.add(new Value(
-                    Protection.KEY,
-                    ConfigDef.Type.BOOLEAN,
-                    TopicKeys.documentation(Protection.KEY),
-                    List.of(new Origin(Protection.KEY, own.get(Protection.KEY), ConfigSource.TOPIC_CONFIG))));
-        }
+            values.add(new Value(key, type, TopicKeys.documentation(key), origins));
+        });
         return values;
     }
 

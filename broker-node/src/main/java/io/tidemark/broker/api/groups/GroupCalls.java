@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import io.tidemark.broker.api.CallContext;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.net.Call;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -29,6 +30,18 @@ final class GroupCalls {
     /** Passes one request to the coordinator. */
     interface Question<T> {
         CompletableFuture<T> ask(GroupCoordinator coordinator, AuthorizableRequestContext context);
+    }
+
+    Groups groups() {
+        return groups;
+    }
+
+    /** Makes the client retry while the offsets of one of these topics are being saved or given back. */
+    <T> Question<T> onceSettled(List<String> topics, Question<T> question) {
+        return topics.stream().anyMatch(groups::isSettling)
+                ? (coordinator, context) ->
+                        CompletableFuture.failedFuture(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception())
+                : question;
     }
 
     /** Responds with the result of {@code respond}, on a thread of the coordinator. */

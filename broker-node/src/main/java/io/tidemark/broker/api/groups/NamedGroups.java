@@ -113,7 +113,8 @@ final class NamedGroups {
                         // An element can be in one of Kafka's collections only.
                         .thenApply(results -> results.stream()
                                 .map(DeletableGroupResult::duplicate)
-                                .toList()),
+                                .toList())
+                        .thenCompose(this::forgetSaved),
                 (id, error) -> new DeletableGroupResult().setGroupId(id).setErrorCode(error.code()),
                 results -> new DeleteGroupsResponse(
                         new DeleteGroupsResponseData().setResults(new DeletableGroupResultCollection(results))));
@@ -151,5 +152,18 @@ final class NamedGroups {
             rows.addAll(found);
             return response.apply(rows);
         }));
+    }
+
+    /** A group of which only saved offsets are left counts as deleted too. */
+    private CompletableFuture<List<DeletableGroupResult>> forgetSaved(List<DeletableGroupResult> results) {
+        return CompletableFuture.allOf(results.stream()
+                        .filter(row -> row.errorCode() == Errors.NONE.code()
+                                || row.errorCode() == Errors.GROUP_ID_NOT_FOUND.code())
+                        .map(row -> calls.groups()
+                                .savedOffsets()
+                                .forget(row.groupId(), all -> true)
+                                .thenAccept(any -> row.setErrorCode(any ? Errors.NONE.code() : row.errorCode())))
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(done -> results);
     }
 }

@@ -1,10 +1,11 @@
 package io.tidemark.broker.api.groups;
 
+import com.google.common.collect.Lists;
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -39,7 +40,7 @@ final class OffsetCommitHandler implements ApiHandler {
         List<OffsetCommitRequestTopic> known = new ArrayList<>();
         for (OffsetCommitRequestTopic asked : request.data().topics()) {
             ClusterImage current = image.get();
-            TopicState topic = byId ? current.topic(ClusterView.topicId(asked.topicId())) : current.topic(asked.name());
+            TopicState topic = byId ? current.topic(KafkaIds.topicId(asked.topicId())) : current.topic(asked.name());
             Errors refusal = OffsetTopics.refusal(call.rights(), AclOperation.READ, byId, asked.name(), topic);
             if (refusal != Errors.NONE) {
                 response.addPartitions(
@@ -59,7 +60,10 @@ final class OffsetCommitHandler implements ApiHandler {
         OffsetCommitRequestData narrowed = request.data().duplicate().setTopics(known);
         calls.answer(
                 call,
-                (coordinator, context) -> coordinator.commitOffsets(context, narrowed, BufferSupplier.NO_CACHING),
+                calls.onceSettled(
+                        Lists.transform(known, OffsetCommitRequestTopic::name),
+                        (coordinator, context) ->
+                                coordinator.commitOffsets(context, narrowed, BufferSupplier.NO_CACHING)),
                 committed -> response.merge(committed).build());
     }
 
@@ -80,7 +84,7 @@ final class OffsetCommitHandler implements ApiHandler {
         }
         if (!partitions.isEmpty()) {
             known.add(new OffsetCommitRequestTopic()
-                    .setTopicId(ClusterView.uuid(topic.id()))
+                    .setTopicId(KafkaIds.uuid(topic.id()))
                     .setName(topic.name())
                     .setPartitions(partitions));
         }

@@ -2,16 +2,21 @@ package io.tidemark.broker.api.groups;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.net.Call;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetDeleteResponse;
@@ -54,7 +59,21 @@ final class OffsetDeleteHandler implements ApiHandler {
         OffsetDeleteRequestData narrowed = request.data().duplicate().setTopics(known);
         calls.answer(
                 call,
-                (coordinator, context) -> coordinator.deleteOffsets(context, narrowed, BufferSupplier.NO_CACHING),
+                calls.onceSettled(
+                        known.stream().map(OffsetDeleteRequestTopic::name).toList(),
+                        (coordinator, context) -> coordinator
+                                .deleteOffsets(context, narrowed, BufferSupplier.NO_CACHING)
+                                .thenCompose(deleted -> forgetSaved(narrowed.groupId(), deleted, current))),
                 deleted -> response.merge(deleted).build());
+    }
+
+    private CompletableFuture<OffsetDeleteResponseData> forgetSaved(
+            String group, OffsetDeleteResponseData deleted, ClusterImage current) {
+        Set<PartitionId> gone = deleted.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(row -> row.errorCode() == Errors.NONE.code())
+                        .map(row -> new PartitionId(current.topic(topic.name()).id(), row.partitionIndex())))
+                .collect(Collectors.toSet());
+        return calls.groups().savedOffsets().forget(group, gone::contains).thenApply(any -> deleted);
     }
 }

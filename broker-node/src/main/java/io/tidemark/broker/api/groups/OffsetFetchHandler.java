@@ -1,10 +1,11 @@
 package io.tidemark.broker.api.groups;
 
+import com.google.common.collect.Lists;
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -68,7 +69,17 @@ final class OffsetFetchHandler implements ApiHandler {
 
     /** The returned future never fails: failures become errors in the response. */
     private CompletableFuture<OffsetFetchResponseGroup> ask(Call call, OffsetFetchRequestGroup group, boolean stable) {
-        return calls.ask(call, (coordinator, context) -> coordinator.fetchOffsets(context, group, stable))
+        boolean all = OffsetFetchRequest.requestAllOffsets(group);
+        List<String> names =
+                all ? calls.groups().returning() : Lists.transform(group.topics(), OffsetFetchRequestTopics::name);
+        return calls.ask(
+                        call,
+                        calls.onceSettled(
+                                names, (coordinator, context) -> coordinator.fetchOffsets(context, group, stable)))
+                .thenApply(
+                        all
+                                ? calls.groups().savedOffsets()::extend
+                                : calls.groups().savedOffsets()::fill)
                 .exceptionally(failure -> OffsetFetchResponse.groupError(
                         group,
                         Errors.forException(GroupCalls.cause(failure)),
@@ -81,10 +92,10 @@ final class OffsetFetchHandler implements ApiHandler {
         List<OffsetFetchResponseTopics> refused = new ArrayList<>();
         OffsetFetchRequestGroup known = group.duplicate().setTopics(new ArrayList<>());
         for (OffsetFetchRequestTopics asked : group.topics()) {
-            TopicState topic = byId ? current.topic(ClusterView.topicId(asked.topicId())) : current.topic(asked.name());
+            TopicState topic = byId ? current.topic(KafkaIds.topicId(asked.topicId())) : current.topic(asked.name());
             Errors refusal = OffsetTopics.refusal(call.rights(), AclOperation.DESCRIBE, byId, asked.name(), topic);
             if (refusal == Errors.NONE) {
-                known.topics().add(asked.duplicate().setName(topic.name()).setTopicId(ClusterView.uuid(topic.id())));
+                known.topics().add(asked.duplicate().setName(topic.name()).setTopicId(KafkaIds.uuid(topic.id())));
             } else if (refusal == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
                 known.topics().add(asked);
             } else {

@@ -1,12 +1,12 @@
 package io.tidemark.broker.api.groups;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.RowLimit;
 import io.tidemark.broker.coordinator.share.GroupPersister;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -124,7 +124,7 @@ record ShareOffsets(GroupCalls calls, Supplier<ClusterImage> image) {
         for (AlterShareGroupOffsetsRequestTopic topic : asked.topics()) {
             boolean may = call.rights().may(AclOperation.READ, ResourceType.TOPIC, topic.topicName());
             TopicState known = may ? image.get().topic(topic.topicName()) : null;
-            ids.put(topic.topicName(), known == null ? Uuid.ZERO_UUID : ClusterView.uuid(known.id()));
+            ids.put(topic.topicName(), known == null ? Uuid.ZERO_UUID : KafkaIds.uuid(known.id()));
             AlterShareGroupOffsetsRequestTopic passed =
                     new AlterShareGroupOffsetsRequestTopic().setTopicName(topic.topicName());
             for (AlterShareGroupOffsetsRequestPartition row : topic.partitions()) {

@@ -1,13 +1,13 @@
 package io.tidemark.broker.api.groups;
 
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.coordinator.state.HostedCoordinator;
 import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +47,7 @@ final class TxnOffsetCommitHandler implements ApiHandler {
         ClusterImage current = image.get();
         List<TxnOffsetCommitRequestTopic> known = new ArrayList<>();
         for (TxnOffsetCommitRequestTopic asked : request.data().topics()) {
-            TopicState topic = byId ? current.topic(ClusterView.topicId(asked.topicId())) : current.topic(asked.name());
+            TopicState topic = byId ? current.topic(KafkaIds.topicId(asked.topicId())) : current.topic(asked.name());
             Errors refusal = OffsetTopics.refusal(call.rights(), AclOperation.READ, byId, asked.name(), topic);
             List<TxnOffsetCommitRequestPartition> partitions = new ArrayList<>();
             for (TxnOffsetCommitRequestPartition partition : asked.partitions()) {
@@ -60,7 +60,7 @@ final class TxnOffsetCommitHandler implements ApiHandler {
             }
             if (!partitions.isEmpty()) {
                 known.add(new TxnOffsetCommitRequestTopic()
-                        .setTopicId(ClusterView.uuid(topic.id()))
+                        .setTopicId(KafkaIds.uuid(topic.id()))
                         .setName(topic.name())
                         .setPartitions(partitions));
             }
@@ -72,10 +72,11 @@ final class TxnOffsetCommitHandler implements ApiHandler {
         TxnOffsetCommitRequestData narrowed = request.data().duplicate().setTopics(known);
         calls.answer(
                 call,
-                (coordinator, context) -> isLate(call, narrowed)
-                        ? CompletableFuture.completedFuture(
-                                TxnOffsetCommitRequest.getErrorResponse(narrowed, Errors.COORDINATOR_LOAD_IN_PROGRESS))
-                        : coordinator.commitTransactionalOffsets(context, narrowed, BufferSupplier.NO_CACHING),
+                (coordinator, context) ->
+                        known.stream().anyMatch(topic -> groups.isSettling(topic.name())) || isLate(call, narrowed)
+                                ? CompletableFuture.completedFuture(TxnOffsetCommitRequest.getErrorResponse(
+                                        narrowed, Errors.COORDINATOR_LOAD_IN_PROGRESS))
+                                : coordinator.commitTransactionalOffsets(context, narrowed, BufferSupplier.NO_CACHING),
                 committed ->
                         response.merge(forVersion(committed, request.version())).build());
     }

@@ -2,6 +2,8 @@ package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.security.access.Rights;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -13,18 +15,25 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 record FetchAccess(Rights rights, boolean asBroker) {
     private static final FetchAccess OPEN = new FetchAccess(Rights.ALL, false);
+    private static final FetchAccess OF_BROKER = new FetchAccess(Rights.ALL, true);
 
     static FetchAccess of(Call call, FetchRequest request, String interBrokerListener) {
         Rights rights = call.rights();
-        if (!rights.limited()) {
-            return OPEN;
-        }
+
         boolean repairs = request.replicaId() == FetchRequest.DEBUGGING_CONSUMER_ID
                 && call.listenerName().equals(interBrokerListener)
                 && rights.hasOnCluster(AclOperation.CLUSTER_ACTION);
         boolean asBroker = request.isFromFollower() || repairs;
+        if (!rights.limited()) {
+            return asBroker ? OF_BROKER : OPEN;
+        }
         // No ACL can take the right from a broker's certificate (U4.5).
-        return asBroker && call.peerBroker() >= 0 ? OPEN : new FetchAccess(rights, asBroker);
+        return asBroker && call.peerBroker() >= 0 ? OF_BROKER : new FetchAccess(rights, asBroker);
+    }
+
+    /** Only brokers find a hidden topic. */
+    TopicState find(ClusterImage image, TopicId id) {
+        return asBroker ? image.anyTopic(id) : image.topic(id);
     }
 
     /** The handler has checked a broker when its request arrived. */

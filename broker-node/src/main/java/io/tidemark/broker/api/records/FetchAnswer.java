@@ -1,10 +1,10 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.SegmentRegion;
 import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.storage.log.FileSlice;
+import io.tidemark.node.KafkaIds;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -163,7 +163,7 @@ final class FetchAnswer {
     /** Kafka's own builder takes a hash table, which would need quadratic time for names that collide (X22). */
     private static void addRow(
             List<FetchableTopicResponse> topics, FetchSession.Name name, FetchResponseData.PartitionData row) {
-        Uuid id = ClusterView.uuid(name.topicId());
+        Uuid id = KafkaIds.uuid(name.topicId());
         FetchableTopicResponse last = topics.isEmpty() ? null : topics.get(topics.size() - 1);
         if (last == null || !last.topicId().equals(id) || !last.topic().equals(name.topic())) {
             last = new FetchableTopicResponse().setTopicId(id).setTopic(name.topic());

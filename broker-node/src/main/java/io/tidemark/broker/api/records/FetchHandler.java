@@ -1,7 +1,6 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.ApiHandler;
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.RowLimit;
 import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.core.replica.FetchSessions;
@@ -13,6 +12,7 @@ import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -235,7 +235,7 @@ public final class FetchHandler implements ApiHandler {
 
     private static FetchSession.Name name(boolean byId, Uuid topicId, String topic, int partition) {
         return byId
-                ? new FetchSession.Name(ClusterView.topicId(topicId), "", partition)
+                ? new FetchSession.Name(KafkaIds.topicId(topicId), "", partition)
                 : new FetchSession.Name(TopicId.ZERO, topic, partition);
     }
 

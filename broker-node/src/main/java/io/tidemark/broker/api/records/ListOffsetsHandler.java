@@ -47,7 +47,8 @@ public final class ListOffsetsHandler implements ApiHandler {
         for (ListOffsetsRequestData.ListOffsetsTopic topicRow : request.data().topics()) {
             boolean allowed = !foreign
                     && (broker || call.rights().may(AclOperation.DESCRIBE, ResourceType.TOPIC, topicRow.name()));
-            TopicState topic = allowed ? current.topic(topicRow.name()) : null;
+            TopicState topic =
+                    !allowed ? null : broker ? current.anyTopic(topicRow.name()) : current.topic(topicRow.name());
             ListOffsetsResponseData.ListOffsetsTopicResponse rows =
                     new ListOffsetsResponseData.ListOffsetsTopicResponse().setName(topicRow.name());
             response.topics().add(rows);

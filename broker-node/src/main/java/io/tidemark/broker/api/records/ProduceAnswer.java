@@ -31,6 +31,7 @@ final class ProduceAnswer {
     private final ProduceResponseData response = new ProduceResponseData();
     private final Gather gather;
     private final Supplier<ClusterImage> image;
+    private final long beganNanos = System.nanoTime();
     private boolean misdirected;
     /** Other loops add to it too. It is an estimate, so a lost update does no harm. */
     private long validationNanos;
@@ -142,6 +143,10 @@ final class ProduceAnswer {
     }
 
     private void send() {
+        if (request().acks() < 0) {
+            gather.home().tally().add(Counted.ACKNOWLEDGED, 1);
+            gather.home().tally().add(Counted.ACKNOWLEDGED_NANOS, System.nanoTime() - beganNanos);
+        }
         if (request().acks() != 0) {
             if (misdirected) {
                 LeaderHints.add(response, request().version(), image.get(), call.listenerName());

@@ -91,7 +91,7 @@ final class SessionReader implements Watcher {
     Errors find(FetchSession.Partition partition, FetchAccess access) {
         ClusterImage current = image.get();
         FetchSession.Name name = partition.name;
-        TopicState topic = byId ? current.topic(name.topicId()) : current.topic(name.topic());
+        TopicState topic = byId ? access.find(current, name.topicId()) : current.topic(name.topic());
         if (topic == null) {
             return byId ? Errors.UNKNOWN_TOPIC_ID : TopicLookup.unknown(current, access.allowsMissing(name.topic()));
         }
@@ -119,7 +119,8 @@ final class SessionReader implements Watcher {
         ClusterImage current = image.get();
         Map<TopicId, Boolean> allowed = new HashMap<>();
         // A topic that has been deleted since cannot be asked about, so its records are withheld.
-        Function<TopicId, Boolean> ask = id -> current.topic(id) != null && access.stillAllows(current.topic(id));
+        Function<TopicId, Boolean> ask =
+                id -> access.find(current, id) != null && access.stillAllows(access.find(current, id));
         return session.partitions().stream()
                 .filter(partition -> partition.id() != null
                         && !allowed.computeIfAbsent(partition.id().topicId(), ask))

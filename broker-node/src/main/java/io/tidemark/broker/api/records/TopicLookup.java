@@ -1,9 +1,9 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -16,7 +16,7 @@ record TopicLookup(ClusterImage image) {
      */
     TopicState topic(String name, Uuid id) {
         if (id != null && !id.equals(NO_ID)) {
-            return image.topic(ClusterView.topicId(id));
+            return image.topic(KafkaIds.topicId(id));
         }
         return name == null || name.isEmpty() ? null : image.topic(name);
     }

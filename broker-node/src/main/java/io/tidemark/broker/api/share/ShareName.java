@@ -1,9 +1,9 @@
 package io.tidemark.broker.api.share;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -11,17 +11,17 @@ import org.apache.kafka.common.protocol.Errors;
 /** A partition as a request names it. It need not exist. */
 record ShareName(Uuid topic, int partition) implements Comparable<ShareName> {
     static ShareName of(PartitionId id) {
-        return new ShareName(ClusterView.uuid(id.topicId()), id.partition());
+        return new ShareName(KafkaIds.uuid(id.topicId()), id.partition());
     }
 
     /** Must be called only for a partition that exists. */
     PartitionId id() {
-        return new PartitionId(ClusterView.topicId(topic), partition);
+        return new PartitionId(KafkaIds.topicId(topic), partition);
     }
 
     /** Q5.10: returns NONE if the partition exists and the client may read it. */
     Errors refusal(ClusterImage image, Predicate<TopicState> mayRead) {
-        TopicState known = image.topic(ClusterView.topicId(topic));
+        TopicState known = image.topic(KafkaIds.topicId(topic));
         if (known == null) {
             return Errors.UNKNOWN_TOPIC_ID;
         } else if (!mayRead.test(known)) {

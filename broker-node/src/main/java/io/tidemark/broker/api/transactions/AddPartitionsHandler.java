@@ -125,7 +125,7 @@ final class AddPartitionsHandler implements ApiHandler {
         List<Row> rows = new ArrayList<>();
         for (AddPartitionsToTxnTopic asked : topics) {
             boolean allowed = permitted.test(asked.name());
-            TopicState topic = topicId == null ? image.topic(asked.name()) : image.topic(topicId);
+            TopicState topic = topicId == null ? image.topic(asked.name()) : image.anyTopic(topicId);
             AddPartitionsToTxnTopicResult result = new AddPartitionsToTxnTopicResult().setName(asked.name());
             results.add(result);
             // The results are a hash table, which needs quadratic time for repeated keys.

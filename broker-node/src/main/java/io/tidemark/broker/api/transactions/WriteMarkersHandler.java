@@ -103,7 +103,7 @@ final class WriteMarkersHandler implements ApiHandler {
     private WritableTxnMarkerTopicResult write(
             Marker marker, WritableTxnMarkerTopic asked, BrokerTags.Delivery delivery, Gather gather) {
         ClusterImage image = context.image().get();
-        TopicState topic = delivery == null ? image.topic(asked.name()) : image.topic(delivery.topicId());
+        TopicState topic = delivery == null ? image.topic(asked.name()) : image.anyTopic(delivery.topicId());
         WritableTxnMarkerTopicResult result = new WritableTxnMarkerTopicResult().setName(asked.name());
         for (int number : asked.partitionIndexes()) {
             WritableTxnMarkerPartitionResult row = new WritableTxnMarkerPartitionResult().setPartitionIndex(number);

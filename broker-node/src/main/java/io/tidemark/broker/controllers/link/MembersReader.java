@@ -116,6 +116,15 @@ final class MembersReader implements AutoCloseable {
         }
     }
 
+    /** Sends a query to the active controller, and returns its encoded answer. */
+    CompletableFuture<byte[]> askActive(QuorumQuery query) {
+        return read().thenCompose(members -> caller.readFromLeader(active(members), QueryCodec.encode(query)))
+                .thenCompose(reply -> reply.getException() != null
+                        ? CompletableFuture.failedFuture(reply.getException())
+                        : CompletableFuture.completedFuture(
+                                reply.getMessage().getContent().toByteArray()));
+    }
+
     /** A follower must not be asked: its log may end before the entry. */
     private QuorumVoter active(MembersAnswer members) {
         return leader.voters().stream()

@@ -4,8 +4,11 @@ import io.tidemark.broker.controllers.QuorumMembership;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.MonoTime;
+import io.tidemark.model.codec.BalanceCodec;
+import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumQuery.Heartbeat;
 import io.tidemark.model.metadata.QuorumQuery.HeartbeatAnswer;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
@@ -68,6 +71,16 @@ public final class QuorumLink implements QuorumPort, QuorumMembership, AutoClose
     @Override
     public CompletionStage<Map<Integer, Integer>> voterLevels() {
         return asking(MembersReader::levels);
+    }
+
+    @Override
+    public CompletionStage<BalanceReport> balance() {
+        return asking(reader -> reader.askActive(new QuorumQuery.Balance())).thenApply(BalanceCodec::decodeReport);
+    }
+
+    /** Returns the answer that {@link QuorumQuery.Load} describes. */
+    public CompletionStage<Long> report(QuorumQuery.Load load) {
+        return asking(reader -> reader.askActive(load)).thenApply(BalanceCodec::decodeWriteRate);
     }
 
     /**

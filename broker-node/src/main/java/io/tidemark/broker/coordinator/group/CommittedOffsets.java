@@ -90,6 +90,7 @@ public final class CommittedOffsets {
                                                 .setGroupId(id)
                                                 .setTopics(null),
                                         false)
+                                .thenApply(groups.savedOffsets()::extend)
                                 .thenApply(CommittedOffsets::ofConsumers);
         List<Offset> before = last.getOrDefault(id, List.of());
         return orNull(offsets)

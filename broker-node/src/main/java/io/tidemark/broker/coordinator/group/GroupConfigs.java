@@ -148,4 +148,8 @@ public final class GroupConfigs {
             LOG.warn("cannot apply the configuration {} of group {}: {}", values, group, e.toString());
         }
     }
+
+    public long offsetsRetentionMs() {
+        return settings().coordinator().offsetsRetentionMs();
+    }
 }

@@ -1,8 +1,6 @@
 package io.tidemark.broker.coordinator.group;
 
 import io.tidemark.broker.coordinator.state.CoordinatorKind;
-import io.tidemark.model.metadata.ClusterImage;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
@@ -23,17 +21,22 @@ final class GroupReplay implements CoordinatorKind.Replay {
     private final TopicPartition partition;
     private final CoordinatorPlayback<CoordinatorRecord> playback;
     private final OffsetsOfTopics offsets;
+    private final SavedOffsets saved;
+    private final OffsetsToSave toSave;
 
-    GroupReplay(
-            TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback, Supplier<ClusterImage> image) {
+    GroupReplay(TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback, SavedOffsets saved) {
         this.partition = partition;
         this.playback = playback;
-        this.offsets = new OffsetsOfTopics(image);
+        this.offsets = new OffsetsOfTopics(saved.image());
+        this.saved = saved;
+        this.toSave = new OffsetsToSave(saved.image());
     }
 
     @Override
     public void apply(Record record, long producerId, short producerEpoch) {
-        CoordinatorRecord replayed = offsets.asOfNow(serde.deserialize(record.key(), record.value()));
+        CoordinatorRecord stored = serde.deserialize(record.key(), record.value());
+        CoordinatorRecord replayed = offsets.asOfNow(stored);
+        toSave.see(stored, producerId);
         try {
             playback.replay(record.offset(), producerId, producerEpoch, replayed);
         } catch (IllegalStateException e) {
@@ -46,7 +49,13 @@ final class GroupReplay implements CoordinatorKind.Replay {
     }
 
     @Override
+    public void marker(long producerId, boolean commit) {
+        toSave.marker(producerId, commit);
+    }
+
+    @Override
     public void ended() {
+        toSave.byTopic().forEach((topic, found) -> saved.save(topic, found).join());
         if (!offsets.dropped().isEmpty()) {
             LOG.info("{}: ignoring the committed offsets of deleted topics: {}", partition, offsets.dropped());
         }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.coordinator.group;
 
+import com.google.common.collect.Lists;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.tidemark.broker.controllers.InternalTopic;
 import io.tidemark.broker.controllers.QuorumPort;
@@ -16,16 +17,20 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
@@ -39,6 +44,7 @@ import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
@@ -55,9 +61,14 @@ public final class Groups implements AutoCloseable {
      * @param authorizer limits the regular expressions of members to the topics that they may describe (U3.5)
      * @param shareStates keeps the state of share partitions
      * @param logEnds finds the log end offsets for the lag of share groups
+     * @param self describes a request of this broker itself
      */
     public record Services(
-            Optional<Plugin<Authorizer>> authorizer, Persister shareStates, PartitionMetadataClient logEnds) {}
+            Optional<Plugin<Authorizer>> authorizer,
+            Persister shareStates,
+            PartitionMetadataClient logEnds,
+            SavedOffsets savedOffsets,
+            Function<ApiKeys, AuthorizableRequestContext> self) {}
 
     private final int brokerId;
     private final GroupSettings settings;
@@ -111,6 +122,27 @@ public final class Groups implements AutoCloseable {
     /** Says why this broker serves no streams groups now; empty if it does. */
     public Optional<String> streamsRefusal() {
         return settings.streamsRefusal(image.get().level());
+    }
+
+    public SavedOffsets savedOffsets() {
+        return services.savedOffsets();
+    }
+
+    /** True while the coordinator works off a deletion or a restore under that name. Its offsets must wait (R7.86). */
+    public boolean isSettling(String topic) {
+        ClusterImage told = hosted.told();
+        ClusterImage now = image.get();
+        return told.undo() != now.undo()
+                && Stream.of(told.topic(topic), now.topic(topic))
+                        .filter(Objects::nonNull)
+                        .anyMatch(one -> !Objects.equals(
+                                told.undo().deletion(one.id()), now.undo().deletion(one.id())));
+    }
+
+    /** The restored topics among those that {@link #isSettling}. */
+    public List<String> returning() {
+        ClusterImage now = image.get();
+        return Lists.transform(OffsetRescue.onlyIn(now, hosted.told(), now), TopicState::name);
     }
 
     /** The configurations of single groups. */
@@ -230,7 +262,7 @@ public final class Groups implements AutoCloseable {
         @Override
         public CoordinatorKind.Replay replay(
                 TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
-            return new GroupReplay(partition, playback, image);
+            return new GroupReplay(partition, playback, savedOffsets());
         }
 
         @Override
@@ -250,6 +282,19 @@ public final class Groups implements AutoCloseable {
         @Override
         public void resign(GroupCoordinator coordinator, int partition) {
             coordinator.onResignation(partition, OptionalInt.empty());
+        }
+
+        @Override
+        public boolean beforeTelling(GroupCoordinator coordinator, ClusterImage told, ClusterImage newer) {
+            return new OffsetRescue(brokerId, coordinator, savedOffsets(), services.self())
+                    .save(OffsetRescue.onlyIn(told, newer, newer), newer);
+        }
+
+        @Override
+        public void afterTelling(GroupCoordinator coordinator, ClusterImage told, ClusterImage newer) {
+            OffsetRescue.onlyIn(newer, told, newer)
+                    .forEach(topic -> new OffsetRescue(brokerId, coordinator, savedOffsets(), services.self())
+                            .giveBack(topic, image.get()));
         }
 
         @Override

@@ -29,6 +29,11 @@ record ShareKind(int brokerId, ShareCoordinatorConfig config) implements Coordin
     }
 
     @Override
+    public boolean keepsHiddenTopics() {
+        return true;
+    }
+
+    @Override
     public int loadBytes() {
         return config.shareCoordinatorLoadBufferSize();
     }

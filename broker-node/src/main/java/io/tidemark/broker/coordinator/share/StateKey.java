@@ -3,9 +3,9 @@ package io.tidemark.broker.coordinator.share;
 import io.tidemark.broker.core.share.ShareEffect;
 import io.tidemark.broker.core.share.ShareMemory;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
@@ -36,11 +36,11 @@ record StateKey(String group, Uuid topic, int partition, int hash) {
     }
 
     static StateKey of(String group, PartitionId id) {
-        return of(group, new Uuid(id.topicId().high(), id.topicId().low()), id.partition());
+        return of(group, KafkaIds.uuid(id.topicId()), id.partition());
     }
 
     boolean isIn(ClusterImage image) {
-        TopicState known = image.topic(new TopicId(topic.getMostSignificantBits(), topic.getLeastSignificantBits()));
+        TopicState known = image.topic(KafkaIds.topicId(topic));
         return known != null && known.partition(partition) != null;
     }
 

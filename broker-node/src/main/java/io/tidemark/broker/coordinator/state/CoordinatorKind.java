@@ -1,5 +1,6 @@
 package io.tidemark.broker.coordinator.state;
 
+import io.tidemark.model.metadata.ClusterImage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
@@ -19,6 +20,9 @@ public interface CoordinatorKind<C> {
     interface Replay {
         void apply(Record record, long producerId, short producerEpoch);
 
+        default void marker(long producerId, boolean commit) {}
+
+        /** May block. An exception fails the load. */
         default void ended() {}
     }
 
@@ -39,6 +43,19 @@ public interface CoordinatorKind<C> {
 
     /** Must drop the partition whatever its epoch is, so that the next election always starts a load. */
     void resign(C coordinator, int partition);
+
+    /** True if the state belongs to topic ids and not to names, so that it can stay until a deleted topic is purged. */
+    default boolean keepsHiddenTopics() {
+        return false;
+    }
+
+    /** Saves what {@link #tell} is about to remove. May block. Returns false if only a new load can save it. */
+    default boolean beforeTelling(C coordinator, ClusterImage told, ClusterImage newer) {
+        return true;
+    }
+
+    /** May block. */
+    default void afterTelling(C coordinator, ClusterImage told, ClusterImage newer) {}
 
     /** May block until the coordinator has removed the state of deleted topics. */
     void tell(C coordinator, MetadataDelta delta, MetadataImage image);

@@ -42,7 +42,8 @@ public final class HostedCoordinator<C> implements AutoCloseable {
     /** The newest image that the coordinator has not received yet. {@link #metadataThread} takes it. */
     private final AtomicReference<ClusterImage> untold = new AtomicReference<>();
 
-    private final KafkaImage metadata = new KafkaImage();
+    private final KafkaImage metadata;
+    private volatile ClusterImage told = ClusterImage.EMPTY;
     private volatile Elections elections;
     private volatile C coordinator;
     private volatile boolean closed;
@@ -65,6 +66,7 @@ public final class HostedCoordinator<C> implements AutoCloseable {
             Partitions partitions) {
         this.brokerId = brokerId;
         this.kind = kind;
+        this.metadata = new KafkaImage(kind.keepsHiddenTopics());
         this.creation = creation;
         this.topicDefaults = topicDefaults;
         this.partitions = new StatePartitions(kind.topic(), image, partitions);
@@ -85,6 +87,11 @@ public final class HostedCoordinator<C> implements AutoCloseable {
     /** Empty until the topic exists. */
     public Optional<C> coordinator() {
         return Optional.ofNullable(coordinator);
+    }
+
+    /** The last image that the coordinator has worked off. */
+    public ClusterImage told() {
+        return told;
     }
 
     /** Returns a line for each partition that this broker leads and fails to load. */
@@ -150,6 +157,7 @@ public final class HostedCoordinator<C> implements AutoCloseable {
                 new StateWriter(brokerId, partitions, elections, topicDefaults, APPEND_PATIENCE_MS, () -> closed),
                 partitionCount);
         tell(service, first);
+        told = first;
         coordinator = service;
         startedWith = partitionCount;
         LOG.info("the coordinator uses the {} partitions of {}", partitionCount, kind.topic());
@@ -185,10 +193,22 @@ public final class HostedCoordinator<C> implements AutoCloseable {
     // ---- metadataThread: it waits until the coordinator has removed the state of deleted topics ----
 
     private void tellTopics() {
+        C running;
+        ClusterImage newer;
         synchronized (metadata) {
-            ClusterImage newer = untold.getAndSet(null);
+            running = coordinator;
+            newer = untold.getAndSet(null);
+        }
+        if (!kind.beforeTelling(running, told, newer)) {
+            loadAgain();
+        }
+        synchronized (metadata) {
+            if (closed || running != coordinator) {
+                return;
+            }
             try {
-                tell(coordinator, newer);
+                tell(running, newer);
+                kind.afterTelling(running, told, newer);
             } catch (RuntimeException e) {
                 LOG.warn(
                         "the coordinator of {} failed to apply the metadata up to index {}",
@@ -196,14 +216,24 @@ public final class HostedCoordinator<C> implements AutoCloseable {
                         newer.index(),
                         e);
             }
+            told = newer;
         }
     }
 
-    private void tell(C told, ClusterImage newer) {
+    private synchronized void loadAgain() {
+        if (!closed) {
+            elected.forEach((partition, epoch) -> {
+                elections.resign(partition);
+                elections.elect(partition, epoch);
+            });
+        }
+    }
+
+    private void tell(C running, ClusterImage newer) {
         synchronized (metadata) {
             MetadataDelta delta = metadata.advance(newer);
             if (delta != null) {
-                kind.tell(told, delta, metadata.image());
+                kind.tell(running, delta, metadata.image());
             }
         }
     }

@@ -1,12 +1,12 @@
 package io.tidemark.broker.coordinator.state;
 
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
-import org.apache.kafka.common.Uuid;
+import io.tidemark.node.KafkaIds;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
@@ -25,6 +25,23 @@ import org.apache.kafka.image.MetadataProvenance;
 final class KafkaImage {
     private ClusterImage reflected = ClusterImage.EMPTY;
     private MetadataImage image = MetadataImage.EMPTY;
+
+    private final boolean byId;
+
+    /** @param byId see {@link CoordinatorKind#keepsHiddenTopics} */
+    KafkaImage(boolean byId) {
+        this.byId = byId;
+    }
+
+    /** Returns the topic as the coordinator knows it in that image, or null. Under another name it is another topic. */
+    private TopicState same(ClusterImage other, TopicState topic) {
+        TopicState found = other.anyTopic(topic.id());
+        return found != null && (byId || found.name().equals(topic.name())) ? found : null;
+    }
+
+    private Iterable<TopicState> shown(ClusterImage state) {
+        return byId ? state.allTopics() : state.topics().values();
+    }
 
     MetadataImage image() {
         return image;
@@ -80,17 +97,19 @@ final class KafkaImage {
 
     private boolean topics(ClusterImage newer, MetadataDelta delta) {
         boolean changed = false;
-        for (TopicState topic : reflected.topics().values()) {
-            if (newer.topic(topic.id()) == null) {
-                delta.replay(new RemoveTopicRecord().setTopicId(uuid(topic.id())));
+        for (TopicState topic : shown(reflected)) {
+            if (same(newer, topic) == null) {
+                delta.replay(new RemoveTopicRecord().setTopicId(KafkaIds.uuid(topic.id())));
                 changed = true;
             }
         }
-        for (TopicState topic : newer.topics().values()) {
-            TopicState before = reflected.topic(topic.id());
+        for (TopicState topic : shown(newer)) {
+            TopicState before = same(reflected, topic);
             if (before != topic) {
                 if (before == null) {
-                    delta.replay(new TopicRecord().setName(topic.name()).setTopicId(uuid(topic.id())));
+                    delta.replay(new TopicRecord()
+                            .setName(byId ? HiddenName.of(topic.id()) : topic.name())
+                            .setTopicId(KafkaIds.uuid(topic.id())));
                     changed = true;
                 }
                 changed |= partitions(before, topic, delta);
@@ -115,14 +134,10 @@ final class KafkaImage {
     private static PartitionRecord record(PartitionState partition) {
         PartitionId id = partition.id();
         return new PartitionRecord()
-                .setTopicId(uuid(id.topicId()))
+                .setTopicId(KafkaIds.uuid(id.topicId()))
                 .setPartitionId(id.partition())
                 .setReplicas(partition.replicas())
                 .setIsr(partition.replicas())
                 .setLeader(partition.replicas().get(0));
-    }
-
-    private static Uuid uuid(TopicId id) {
-        return new Uuid(id.high(), id.low());
     }
 }

@@ -225,6 +225,7 @@ final class PlaybackLoader implements CoordinatorLoader<CoordinatorRecord> {
         /** T5.4. */
         private void applyMarker(BatchHeader batch, Record marker) {
             boolean commit = ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT;
+            replay.marker(batch.producerId(), commit);
             coordinator.replayEndTransactionMarker(
                     batch.producerId(), batch.producerEpoch(), TransactionResult.forId(commit));
         }

@@ -80,7 +80,7 @@ public final class FollowerFetchers implements LoopFetchers {
     public void askLeaderOffsets(FollowingPartition partition, int leaderEpoch) {
         LeaderFetch fetch = following.get(partition);
         if (fetch != null) {
-            fetch.askOffsets(partition, leaderEpoch);
+            fetch.askOffsets(partition, leaderEpoch, image.get().level());
         }
     }
 

@@ -419,9 +419,9 @@ final class LeaderFetch {
     }
 
     /** Asks the leader for the start and end of its log (R6.35); the partition receives the outcome. */
-    void askOffsets(FollowingPartition partition, int leaderEpoch) {
+    void askOffsets(FollowingPartition partition, int leaderEpoch, int level) {
         if (connect(loop.now().ms())) {
-            new LeaderOffsets(loop, settings.brokerId(), connection, partition, leaderEpoch).ask();
+            new LeaderOffsets(loop, settings.brokerId(), connection, partition, leaderEpoch, level).ask();
         } else {
             partition.heard(new ReplicaEvent.FetchFailed(leaderEpoch));
         }

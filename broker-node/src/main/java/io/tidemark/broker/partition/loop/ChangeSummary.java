@@ -73,7 +73,7 @@ final class ChangeSummary {
     }
 
     private static String name(ClusterImage image, PartitionId id) {
-        return image.topic(id.topicId()).name() + "-" + id.partition();
+        return image.anyTopic(id.topicId()).name() + "-" + id.partition();
     }
 
     private static String some(List<PartitionId> ids, ClusterImage image) {

@@ -125,7 +125,7 @@ public final class MetadataPublisher implements MetadataWaiter {
         for (PartitionState state : changes.changed()) {
             PartitionLoop loop = partitions.loopOf(state.id());
             LogName name = new LogName(
-                    after.topic(state.id().topicId()).name(), state.id().partition());
+                    after.anyTopic(state.id().topicId()).name(), state.id().partition());
             TopicSettings settings = topics.computeIfAbsent(state.id().topicId(), id -> settingsOf(state, after));
             ReplicaEvent.MetadataChanged event = new ReplicaEvent.MetadataChanged(
                     state, views.computeIfAbsent(state.replicas(), ids -> viewOf(state, after)), after.index());
@@ -140,11 +140,12 @@ public final class MetadataPublisher implements MetadataWaiter {
         if (host == null) {
             host = loop.create(event.state().id(), name, settings, replicaSettings);
         }
+        host.name(name);
         host.metadata(event, settings);
     }
 
     private TopicSettings settingsOf(PartitionState state, ClusterImage after) {
-        String topic = after.topic(state.id().topicId()).name();
+        String topic = after.anyTopic(state.id().topicId()).name();
         return TopicSettings.of(
                 after,
                 topic,

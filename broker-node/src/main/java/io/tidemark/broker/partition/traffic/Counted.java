@@ -17,6 +17,9 @@ public enum Counted {
     REASSIGNMENT_BYTES_OUT,
     PRODUCE_REQUESTS,
     FETCH_REQUESTS,
+    /** Answered requests with acks=all, and the time that they took together. */
+    ACKNOWLEDGED,
+    ACKNOWLEDGED_NANOS,
     /** Partitions in those requests that were answered with an error. */
     FAILED_PRODUCES,
     FAILED_FETCHES,

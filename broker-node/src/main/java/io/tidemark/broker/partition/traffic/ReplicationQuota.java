@@ -25,6 +25,22 @@ public final class ReplicationQuota {
      */
     private final AtomicLong paidUntil = new AtomicLong(Long.MIN_VALUE);
 
+    private final long savedNanos;
+
+    public ReplicationQuota() {
+        this(1_000);
+    }
+
+    /** @param savedMs how much unused rate is saved up, in place of one second */
+    ReplicationQuota(long savedMs) {
+        this.savedNanos = savedMs * NANOS_PER_MS;
+    }
+
+    /** Like {@link #rate}, for a rate that changes all the time: what is to be paid off stays. */
+    void adjust(long bytesPerSecond) {
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
     /** @param bytesPerSecond zero or more; a changed rate cancels what is still to be paid off */
     public void rate(long bytesPerSecond) {
         if (this.bytesPerSecond != bytesPerSecond) {
@@ -51,7 +67,7 @@ public final class ReplicationQuota {
             return;
         }
         long cost = (long) Math.min(LONGEST_DEBT_NANOS, (double) bytes / rate * NANOS_PER_SECOND);
-        long kept = nowMs * NANOS_PER_MS - NANOS_PER_SECOND;
+        long kept = nowMs * NANOS_PER_MS - savedNanos;
         paidUntil.updateAndGet(until -> Math.max(until, kept) + cost);
     }
 }

@@ -5,12 +5,30 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ThrottledReplicas;
 
 /**
- * The two quotas of a broker for throttled replication: for what it sends as a leader, and for what it fetches as a
+ * The quotas of a broker for throttled replication: for what it sends as a leader, and for what it fetches as a
  * follower.
  */
 public final class ReplicationQuotas {
     private final ReplicationQuota leader = new ReplicationQuota();
     private final ReplicationQuota follower = new ReplicationQuota();
+
+    private final ReplicationQuota movesOut = new ReplicationQuota();
+    /** The target sets the pace of a move. It saves up little, because producers would feel each burst. */
+    private final ReplicationQuota movesIn = new ReplicationQuota(20);
+
+    /** Limits what a leader sends to the targets of the balancer's moves (R7.112). */
+    public ReplicationQuota movesOut() {
+        return movesOut;
+    }
+
+    public ReplicationQuota movesIn() {
+        return movesIn;
+    }
+
+    public void moveRate(long bytesPerSecond) {
+        movesOut.adjust(bytesPerSecond);
+        movesIn.adjust(bytesPerSecond);
+    }
 
     public ReplicationQuota leader() {
         return leader;

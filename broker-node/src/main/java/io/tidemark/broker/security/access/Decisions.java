@@ -1,6 +1,5 @@
 package io.tidemark.broker.security.access;
 
-import io.tidemark.model.TopicId;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,8 +13,8 @@ public final class Decisions {
     /** Most topics that are remembered for one operation. */
     static final int MAX_TOPICS = 10_000;
 
-    private final Set<TopicId> readable = new HashSet<>();
-    private final Set<TopicId> writable = new HashSet<>();
+    private final Set<String> readable = new HashSet<>();
+    private final Set<String> writable = new HashSet<>();
     private CompletableFuture<Boolean> writesAnyTopic;
     private long version = Rights.UNVERSIONED;
 
@@ -31,18 +30,18 @@ public final class Decisions {
     }
 
     /** @param operation READ or WRITE */
-    boolean allowed(AclOperation operation, TopicId topic) {
+    boolean allowed(AclOperation operation, String topic) {
         return topics(operation).contains(topic);
     }
 
-    void allow(AclOperation operation, TopicId topic) {
-        Set<TopicId> topics = topics(operation);
+    void allow(AclOperation operation, String topic) {
+        Set<String> topics = topics(operation);
         if (topics.size() < MAX_TOPICS) {
             topics.add(topic);
         }
     }
 
-    private Set<TopicId> topics(AclOperation operation) {
+    private Set<String> topics(AclOperation operation) {
         return operation == AclOperation.READ ? readable : writable;
     }
 

@@ -77,12 +77,12 @@ final class RequestRights implements Rights {
 
     /** Reads the version first: a decision that races with a change of ACLs then belongs to the older version. */
     private boolean remembered(AclOperation operation, TopicState topic) {
-        if (decisions.at(version()).allowed(operation, topic.id())) {
+        if (decisions.at(version()).allowed(operation, topic.name())) {
             return true;
         }
         boolean allowed = may(operation, ResourceType.TOPIC, topic.name());
         if (allowed) {
-            decisions.allow(operation, topic.id());
+            decisions.allow(operation, topic.name());
         }
         return allowed;
     }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -179,16 +180,34 @@ final class Checkpoints {
         }
     }
 
-    void forget(LogName name) throws IOException {
-        if (highWatermarks.remove(name) != null) {
-            highWatermarkFile.write(highWatermarks);
+    /** Gives each new name the offsets of its old one. */
+    void copy(Map<LogName, LogName> renames) throws IOException {
+        change(offsets -> renames.forEach((from, to) -> offsets.compute(to, (name, stale) -> offsets.get(from))));
+    }
+
+    void forget(Set<LogName> names) throws IOException {
+        for (Map.Entry<OffsetCheckpoint, Map<LogName, Long>> file : files()) {
+            if (file.getValue().keySet().removeAll(names)) {
+                file.getKey().write(file.getValue());
+            }
         }
-        if (recoveryPoints.remove(name) != null) {
-            recoveryPointFile.write(recoveryPoints);
+    }
+
+    private void change(Consumer<Map<LogName, Long>> change) throws IOException {
+        for (Map.Entry<OffsetCheckpoint, Map<LogName, Long>> file : files()) {
+            Map<LogName, Long> before = new TreeMap<>(file.getValue());
+            change.accept(file.getValue());
+            if (!before.equals(file.getValue())) {
+                file.getKey().write(file.getValue());
+            }
         }
-        if (logStarts.remove(name) != null) {
-            logStartFile.write(logStarts);
-        }
-        lower(firstDirty, firstDirtyFile, name, 0);
+    }
+
+    private List<Map.Entry<OffsetCheckpoint, Map<LogName, Long>>> files() {
+        return List.of(
+                Map.entry(highWatermarkFile, highWatermarks),
+                Map.entry(recoveryPointFile, recoveryPoints),
+                Map.entry(logStartFile, logStarts),
+                Map.entry(firstDirtyFile, firstDirty));
     }
 }

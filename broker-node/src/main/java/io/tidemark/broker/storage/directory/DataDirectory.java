@@ -1,5 +1,6 @@
 package io.tidemark.broker.storage.directory;
 
+import com.google.common.collect.Maps;
 import io.tidemark.broker.storage.io.Boot;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.OffsetIndex;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +52,9 @@ public final class DataDirectory implements AutoCloseable {
     private final LossEvidence losses;
     private final RecentHighWatermarks recent;
     private final Map<LogName, SegmentLog> open = new HashMap<>();
+    private final Map<LogName, MovableFolder> movable = new ConcurrentHashMap<>();
     private boolean loading;
+    private volatile boolean closed;
 
     private DataDirectory(Disk disk, Path root, OffsetIndex index, Boot boot, String runId) throws IOException {
         this.disk = disk;
@@ -87,6 +91,7 @@ public final class DataDirectory implements AutoCloseable {
         Set<LogName> expected = checkpoints.names();
         expected.addAll(losses.lastRun().syncedLogs());
         Set<LogName> missing = folders.list(expected);
+        missing.removeAll(new RenameNote(disk, root).secondNames(foundNames()));
         losses.listed(foundNames(), missing);
         if (cleanBrokerEpoch.isEmpty() && disk.exists(root.resolve(CleanShutdownFile.NAME))) {
             LOG.warn("{} is damaged: recovering the logs as after a crash", root.resolve(CleanShutdownFile.NAME));
@@ -224,25 +229,27 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private OpenedLog recover(FoundLog log, LogSettings settings, LogRecovery.Known known) throws IOException {
+        MovableFolder folder = new MovableFolder(disk, log.directory(), log.name());
         OpenedLog opened = LogRecovery.open(
-                disk, index, log.id(), log.directory(), settings, known, new SegmentLog.CheckpointGuard() {
+                folder, index, log.id(), log.directory(), settings, known, new SegmentLog.CheckpointGuard() {
                     @Override
                     public void beforeCut(long recoveryPoint, long end) throws IOException {
                         synchronized (DataDirectory.this) {
-                            checkpoints.beforeCut(log.name(), recoveryPoint, end);
+                            checkpoints.beforeCut(folder.name(), recoveryPoint, end);
                         }
                     }
 
                     @Override
                     public void beforeLoss() throws IOException {
                         synchronized (DataDirectory.this) {
-                            losses.doubt(log.name());
+                            losses.doubt(folder.name());
                         }
                     }
                 });
         synchronized (this) {
             opened.log().cleaned().firstDirty(checkpoints.firstDirty(log.name()));
             open.put(log.name(), opened.log());
+            movable.put(log.name(), folder);
         }
         return opened;
     }
@@ -261,6 +268,37 @@ public final class DataDirectory implements AutoCloseable {
         // be durable.
         checkpointLogStarts(() -> {});
         losses.allLogsOpened(foundNames(), synced, cleanBrokerEpoch);
+        new RenameNote(disk, root).delete();
+    }
+
+    /**
+     * R7.88: gives open logs free names. The checkpoints and the evidence hold both names until the folders' new ones are
+     * durable. No call that takes one of the names may overlap this. Returns false if the directory is closed.
+     *
+     * @param moved runs while both names are still valid
+     */
+    synchronized boolean rename(Map<LogName, LogName> renames, Runnable moved) throws IOException {
+        if (closed) {
+            return false;
+        }
+        for (LogName to : renames.values()) {
+            folders.makeWayFor(to);
+        }
+        RenameNote note = new RenameNote(disk, root);
+        note.write(renames);
+        checkpoints.copy(renames);
+        losses.storeSynced(renames.keySet().stream().collect(Collectors.toMap(renames::get, losses::synced)));
+        for (Map.Entry<LogName, LogName> rename : renames.entrySet()) {
+            movable.get(rename.getKey()).moveTo(rename.getValue());
+            movable.put(rename.getValue(), movable.remove(rename.getKey()));
+            open.put(rename.getValue(), open.remove(rename.getKey()));
+        }
+        disk.syncDirectory(root);
+        moved.run();
+        checkpoints.forget(renames.keySet());
+        losses.storeSynced(Maps.asMap(renames.keySet(), old -> false));
+        note.delete();
+        return true;
     }
 
     /**
@@ -347,7 +385,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     public SetAsideRecords.Range keepRecords(LogName name, SegmentLog log, long offset) throws IOException {
-        return new SetAsideRecords(disk, root).keep(name, log, index, offset);
+        return new SetAsideRecords(movable.get(name), root).keep(name, log, index, offset);
     }
 
     public void deleteRemoved(Path renamed) throws IOException {
@@ -371,7 +409,8 @@ public final class DataDirectory implements AutoCloseable {
 
     private void forget(LogName name) throws IOException {
         open.remove(name);
-        checkpoints.forget(name);
+        movable.remove(name);
+        checkpoints.forget(Set.of(name));
         synced(name, false);
     }
 
@@ -387,6 +426,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Closes the index and stores nothing about the logs. */
     @Override
     public void close() {
+        closed = true;
         index.close();
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * Builds every name of a file or directory that contains the name of a topic. A topic may have 249 characters and a
  * file name 255 bytes, so a name that would be too long keeps only the beginning of the topic, followed by '~' and a
- * hash of the whole topic. No topic contains '~'.
+ * hash of the whole topic. Only the short names of hidden topics contain '~'.
  */
 public final class LogFileNames {
     private static final int MAX_LENGTH = 255;

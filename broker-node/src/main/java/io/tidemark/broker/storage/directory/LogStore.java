@@ -1,5 +1,6 @@
 package io.tidemark.broker.storage.directory;
 
+import com.google.common.collect.Maps;
 import io.tidemark.broker.storage.io.LostWritesException;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogSettings;
@@ -9,15 +10,19 @@ import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and removes partition logs, one at a time for each name: the directory of a deleted topic must be gone before
+ * Creates, renames and removes partition logs, one at a time for each name: the folder of a deleted topic must go before
  * a new topic of the same name gets its own. Work that waits for a name holds no thread meanwhile. Otherwise the
  * waiting work could occupy all threads, and none would be left to remove the old logs.
  *
@@ -26,14 +31,15 @@ import org.slf4j.LoggerFactory;
 public final class LogStore {
     private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
 
-    private record Waiting(PartitionId id, Runnable granted) {}
-
     private final DataDirectory directory;
     private final Path root;
-    /** Names whose directory exists or may be created, with the partition that each belongs to. */
-    private final Map<LogName, PartitionId> taken = new HashMap<>();
-
-    private final Map<LogName, ArrayDeque<Waiting>> waiting = new HashMap<>();
+    private final Claims claims = new Claims();
+    /** Renames hold the write lock, and all other work on a folder's name the read lock. */
+    private final ReadWriteLock names = new ReentrantReadWriteLock();
+    /** True while a thread renames, or is about to. It stays so after a failure. */
+    private final AtomicBoolean renaming = new AtomicBoolean();
+    /** After a rename has failed, nobody knows which of two names a folder has until the next start. */
+    private IOException unsettled;
 
     private final BiConsumer<LogName, IOException> onFailure;
     private final LogStartStore starts;
@@ -50,7 +56,7 @@ public final class LogStore {
         this.room = room;
         this.onFailure = onFailure;
         this.starts = new LogStartStore(directory);
-        directory.logs().forEach(log -> taken.put(log.name(), log.id()));
+        directory.logs().forEach(log -> claims.found(log.name(), log.id()));
     }
 
     public LogStartStore starts() {
@@ -58,16 +64,21 @@ public final class LogStore {
     }
 
     /** B16: true if everything acknowledged of that log is synced, and a start after a loss of power will know it. */
-    public boolean synced(LogName name) {
-        return directory.synced(name);
+    public boolean synced(Claim claim) {
+        LogName name = claim.held;
+        boolean synced = directory.synced(name);
+        return name.equals(claim.held) ? synced : synced(claim);
     }
 
     /**
      * Blocking: records whether everything acknowledged of that log is synced. Pass false before the first unsynced
      * record is acknowledged.
      */
-    public void synced(LogName name, boolean everything) throws IOException {
-        directory.synced(name, everything);
+    public void synced(Claim claim, boolean everything) throws IOException {
+        underName(claim, name -> {
+            directory.synced(name, everything);
+            return null;
+        });
     }
 
     public RecentHighWatermarks.Entry recentHighWatermark(PartitionId id) {
@@ -94,68 +105,123 @@ public final class LogStore {
      * Runs {@code granted} when {@link #create} may be called: at once, or on the thread that removes the last log with
      * that name. {@code granted} must not block.
      */
-    public void whenFree(LogName name, PartitionId id, Runnable granted) {
-        synchronized (taken) {
-            if (taken.putIfAbsent(name, id) != null) {
-                waiting.computeIfAbsent(name, ignored -> new ArrayDeque<>()).add(new Waiting(id, granted));
-                return;
-            }
-        }
-        granted.run();
+    public void whenFree(Claim claim, Runnable granted) {
+        claims.await(claim, granted);
+    }
+
+    /** Returns the claim of a log that the start has found. */
+    public Claim found(LogName name, PartitionId id) {
+        return claims.found(name, id);
     }
 
     /** Blocking: creates an empty log. Call this after {@link #whenFree}. */
-    public OpenedLog create(LogName name, PartitionId id, LogSettings settings) throws IOException {
-        return directory.createLog(name, id, settings);
+    public OpenedLog create(Claim claim, LogSettings settings) throws IOException {
+        OpenedLog opened = directory.createLog(claim.held, claim.id, settings);
+        claims.created(claim);
+        renameDue(Runnable::run);
+        return opened;
+    }
+
+    /** Gives the folder that name as soon as it is free, on one of these threads. The log stays in use. */
+    public void rename(Claim claim, LogName name, Executor blocking) {
+        claims.want(claim, name);
+        renameDue(blocking);
+    }
+
+    /** Announces {@link #remove}. */
+    public void leaves(Claim claim) {
+        claims.leaves(claim);
+    }
+
+    private void renameDue(Executor blocking) {
+        if (claims.hasRenames() && renaming.compareAndSet(false, true)) {
+            blocking.execute(() -> {
+                if (renameOnce()) {
+                    renaming.set(false);
+                    renameDue(Runnable::run);
+                }
+            });
+        }
+    }
+
+    /** All logs that are due share the writes of the checkpoints. Returns false if no more can be renamed. */
+    private boolean renameOnce() {
+        Map<LogName, LogName> renames = new LinkedHashMap<>();
+        names.writeLock().lock();
+        try {
+            Map<Claim, LogName> next = claims.takeRenames();
+            Map<Claim, LogName> old = Maps.toMap(next.keySet(), claim -> claim.held);
+            next.forEach((claim, name) -> renames.put(claim.held, name));
+            boolean open =
+                    next.isEmpty() || directory.rename(renames, () -> next.forEach((claim, name) -> claim.held = name));
+            if (open) {
+                old.forEach(claims::free);
+            }
+            return open;
+        } catch (IOException e) {
+            unsettled = e;
+            failed(renames.keySet().iterator().next(), e);
+            return false;
+        } finally {
+            names.writeLock().unlock();
+        }
+    }
+
+    private interface OnFolder<T> {
+        T run(LogName name) throws IOException;
+    }
+
+    private <T> T underName(Claim claim, OnFolder<T> work) throws IOException {
+        names.readLock().lock();
+        try {
+            if (unsettled != null) {
+                throw new IOException("the rename of a log has failed", unsettled);
+            }
+            return work.run(claim.held);
+        } finally {
+            names.readLock().unlock();
+        }
     }
 
     /**
      * Blocking: closes the files of the log, and deletes its directory or sets it aside. If {@code log} is null, its
      * creation has failed, and this deletes what was left behind.
      */
-    public void remove(LogName name, PartitionId id, SegmentLog log, Removal removal) throws IOException {
+    public void remove(Claim claim, SegmentLog log, Removal removal) throws IOException {
+        Optional<Path> removed = underName(claim, name -> {
+            Optional<Path> left = vacate(name, claim.id, log, removal);
+            claims.removed(claim);
+            return left;
+        });
+        renameDue(Runnable::run);
+        if (removed.isPresent()) {
+            directory.deleteRemoved(removed.get());
+        }
+    }
+
+    /** Frees the name, and returns the folder if it is still to be deleted. */
+    private Optional<Path> vacate(LogName name, PartitionId id, SegmentLog log, Removal removal) throws IOException {
         if (log == null) {
             directory.discardUnfinished(name);
-            free(name);
-            return;
+            return Optional.empty();
         }
         log.abandon();
         DataDirectory.FoundLog found = new DataDirectory.FoundLog(name, id, LogFileNames.directory(root, name));
         if (removal != Removal.DELETE) {
             directory.setLogAside(found, removal == Removal.DAMAGED);
-            free(name);
-            return;
+            return Optional.empty();
         }
-        Path renamed = directory.removeLog(found);
-        free(name);
-        directory.deleteRemoved(renamed);
+        return Optional.of(directory.removeLog(found));
     }
 
     /** Blocking: keeps the records of a log from {@code offset} on, because they may be committed (B27). */
-    public void setAside(LogName name, SegmentLog log, long offset, String reason) throws IOException {
-        SetAsideRecords.Range range = directory.keepRecords(name, log, offset);
+    public void setAside(Claim claim, SegmentLog log, long offset, String reason) throws IOException {
+        SetAsideRecords.Range range = underName(claim, name -> directory.keepRecords(name, log, offset));
         LOG.error(
                 "[{}] the leader lacks the {}, which may have been acknowledged: {}. They were set aside in {}; see docs/operating/backup.md",
-                name,
+                range.log(),
                 range.offsets(),
                 reason,
                 range.directory());
-    }
-
-    private void free(LogName name) {
-        Waiting next;
-        synchronized (taken) {
-            ArrayDeque<Waiting> queue = waiting.get(name);
-            next = queue == null ? null : queue.poll();
-            if (next == null) {
-                taken.remove(name);
-                waiting.remove(name);
-            } else {
-                taken.put(name, next.id());
-            }
-        }
-        if (next != null) {
-            next.granted().run();
-        }
     }
 }

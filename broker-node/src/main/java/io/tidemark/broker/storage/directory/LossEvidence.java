@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -134,6 +135,14 @@ final class LossEvidence {
     void storeSynced(LogName log, boolean everything) throws IOException {
         if (present != null && !present.synced() && present.syncedLogs().contains(log) != everything) {
             write(present.withSyncedLogs(syncedLogs));
+        }
+    }
+
+    /** Like {@link #noteSynced} and {@link #storeSynced} for many logs, with one write. */
+    void storeSynced(Map<LogName, Boolean> logs) throws IOException {
+        logs.forEach(this::noteSynced);
+        for (Map.Entry<LogName, Boolean> log : logs.entrySet()) {
+            storeSynced(log.getKey(), log.getValue());
         }
     }
 

@@ -1,15 +1,22 @@
 package io.tidemark.broker.storage.directory;
 
+import com.google.common.collect.MapMaker;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.ForwardingDisk;
 import io.tidemark.broker.storage.log.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /** Tracks which bytes of each open segment may be unsynced, and passes its syncs through {@link SyncNotes}. */
 final class NotingDisk extends ForwardingDisk {
     private final SyncNotes notes;
+    /** Where the folder of open segments is now. An entry goes with the last of them. */
+    private final Map<Path, AtomicReference<Path>> folders =
+            new MapMaker().weakValues().makeMap();
 
     NotingDisk(Disk disk, SyncNotes notes) {
         super(disk);
@@ -26,13 +33,23 @@ final class NotingDisk extends ForwardingDisk {
         return noted(path, super.create(path));
     }
 
+    @Override
+    public void move(Path from, Path to) throws IOException {
+        super.move(from, to);
+        AtomicReference<Path> folder = folders.remove(from);
+        if (folder != null) {
+            folder.set(to);
+            folders.put(to, folder);
+        }
+    }
+
     /** Other files get their final name only after a successful sync. */
     private File noted(Path path, File file) {
         return path.toString().endsWith(Segment.SUFFIX) ? new SegmentFile(path, file) : file;
     }
 
     private final class SegmentFile extends ForwardingFile {
-        private final Path path;
+        private final Supplier<Path> path;
         private final File file;
 
         /** The position of the last write, where a batch begins. */
@@ -43,7 +60,9 @@ final class NotingDisk extends ForwardingDisk {
 
         SegmentFile(Path path, File file) {
             super(file);
-            this.path = path;
+            AtomicReference<Path> folder =
+                    folders.computeIfAbsent(path.getParent(), first -> new AtomicReference<>(first));
+            this.path = () -> folder.get().resolve(path.getFileName());
             this.file = file;
         }
 

@@ -7,9 +7,11 @@ import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.HiddenName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -70,8 +72,25 @@ final class PartitionFolders {
                 }
             }
         }
+        for (FoundLog copy : copies(expected)) {
+            found.remove(copy);
+            setAside(copy, false);
+            if (expected.contains(copy.name())) {
+                missing.add(copy.name());
+            }
+        }
         missing.removeIf(log -> removed.contains(withoutTopicId(removedName(log, TopicId.ZERO))));
         return missing;
+    }
+
+    /** A folder from a backup can stand beside the renamed one of its partition. Returns all but the likeliest original. */
+    private List<FoundLog> copies(Set<LogName> expected) {
+        Set<PartitionId> seen = new HashSet<>();
+        return found.stream()
+                .sorted(Comparator.<FoundLog, Boolean>comparing(log -> !expected.contains(log.name()))
+                        .thenComparing(log -> !HiddenName.is(log.name().topic())))
+                .filter(log -> !seen.add(log.id()))
+                .toList();
     }
 
     private static String removedName(LogName log, TopicId topicId) {

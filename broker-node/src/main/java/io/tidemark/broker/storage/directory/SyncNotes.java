@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -31,7 +32,7 @@ public final class SyncNotes implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncNotes.class);
     private static final int SLOT_BYTES = 512;
-    private static final Pattern NOTE = Pattern.compile("(-?\\d{1,10}) (\\d{1,18}) (\\d{1,18}) ([\\w.\\-/]+)\n");
+    private static final Pattern NOTE = Pattern.compile("(-?\\d{1,10}) (\\d{1,18}) (\\d{1,18}) ([\\w.~\\-/]+)\n");
     /** The last position in the note of a sync that is known to have failed. No file is that long. */
     private static final long FAILED = 1L << 40;
 
@@ -104,16 +105,16 @@ public final class SyncNotes implements AutoCloseable {
     }
 
     /** Blocking: syncs a segment, whose bytes below the batch at {@code from} are synced already. Any thread may call this. */
-    void sync(Path segment, Disk.File file, long from) throws IOException {
-        String name = " " + root.relativize(segment);
-        String note = boot + " " + from + " " + file.size() + name;
+    void sync(Supplier<Path> segment, Disk.File file, long from) throws IOException {
+
+        String note = boot + " " + from + " " + file.size() + " " + root.relativize(segment.get());
         int slot = take();
         write(slot, note);
         try {
             file.sync();
         } catch (LostWritesException e) {
             // The slot stays taken. Records that were appended during the sync may be lost, too.
-            write(slot, boot + " " + from + " " + FAILED + name);
+            write(slot, boot + " " + from + " " + FAILED + " " + root.relativize(segment.get()));
             throw e;
         } catch (IOException e) {
             erase(slot);

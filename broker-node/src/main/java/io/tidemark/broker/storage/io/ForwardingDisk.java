@@ -130,6 +130,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public void move(Path from, Path to) throws IOException {
+        disk.move(from, to);
+    }
+
+    @Override
     public void delete(Path path) throws IOException {
         disk.delete(path);
     }

@@ -6,7 +6,7 @@ import { nodeTone } from "../parts/health.js";
 import { link } from "../parts/route.js";
 import { Table } from "../parts/table.js";
 import { UNKNOWN, bytes, count, duration, number, quoted, rate, time } from "../parts/words.js";
-import { Balance } from "./balance.js";
+import { Balance, Balancer, Retirement } from "./balance.js";
 import { Settings } from "./settings.js";
 
 const state = ({ broker, load }) =>
@@ -18,6 +18,8 @@ const state = ({ broker, load }) =>
         broker.state,
         broker.sinceMs && ` ${time(broker.sinceMs)}`,
       );
+
+const retires = ({ retiring }) => retiring && h(Badge, { tone: "warn" }, "retiring");
 
 function disk({ load }) {
   if (!(load?.diskBytes > 0)) {
@@ -49,7 +51,7 @@ const brokerTable = ({ brokers }) =>
         ],
         "name",
       ],
-      ["State", state],
+      ["State", (row) => [state(row), " ", retires(row)]],
       brokers.some(({ broker }) => broker.rack) && ["Rack", ({ broker }) => broker.rack],
       ["Leaders", ({ broker }) => number(broker.leaders), "number"],
       ["Replicas", ({ broker }) => number(broker.replicas), "number"],
@@ -68,6 +70,7 @@ export function Brokers() {
     h(Title, { name: "Brokers" }),
     h(Card, null, loaded(result, brokerTable)),
     result.data && [
+      h(Balancer),
       h(Balance),
       h(
         Card,
@@ -115,7 +118,11 @@ export function Broker({ name }) {
   const result = useApi(["brokers"]);
   const row = result.data?.brokers.find(({ broker }) => String(broker.id) === name);
   return [
-    h(Title, { name: `broker ${name}`, parents: [["Brokers", ["brokers"]]], badges: row && state(row) }),
+    h(
+      Title,
+      { name: `broker ${name}`, parents: [["Brokers", ["brokers"]]], badges: row && [state(row), retires(row)] },
+      row && h(Retirement, { id: name, retiring: row.retiring }),
+    ),
     loaded(result, () => (row ? details(row) : h(Empty, { title: "No such broker is registered" }))),
     h(Command, { text: `kafka configs --describe --all --broker ${quoted(name)}` }),
   ];

@@ -73,7 +73,7 @@ function DeleteTopic({ row }) {
     h(
       "p",
       null,
-      `This deletes ${count(row.partitions.all, "partition")} with all records, and the offsets of groups in them.`,
+      `This deletes ${count(row.partitions.all, "partition")} with all records, and the offsets of groups in them. The page Topics offers a restore for as long as undo.retention.ms says.`,
     ),
     h(Command, { text: `topic delete ${named(row.name)}` }),
   );

@@ -6,6 +6,7 @@ import { healthOfMany } from "../parts/health.js";
 import { go, link } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
 import { bytes, number, rate } from "../parts/words.js";
+import { Deleted } from "./deleted.js";
 
 async function create({ name, partitions, replicas: copies, settings }) {
   const topic = {
@@ -73,6 +74,7 @@ export function Topics() {
       null,
       loaded(useApi(["topics"], paging()), (page) => h(Table, { page, columns: COLUMNS, sorted: "name", empty })),
     ),
+    h(Deleted),
     h(Command, { text: "topic list" }),
   ];
 }

@@ -18,8 +18,18 @@ import org.junit.jupiter.api.Test;
 class KeysOfKafkaTest {
     private static final Set<String> NOT_SHOWN_BY_KAFKA = Set.of(
             // Kafka has no such key.
+            "balance.max.rate.bytes",
+            "balance.mode",
+            "balance.paused.until.ms",
+            "balance.replace.after.ms",
+            "undo.retention.ms",
             "connection.max.inflight.bytes",
             "connection.max.inflight.requests",
+            "console.allowed.hosts",
+            "console.host",
+            "console.listener",
+            "console.port",
+            "console.read.only",
             "controlled.shutdown.max.wait.ms",
             "health.host",
             "health.partition.mbeans",

@@ -3,7 +3,6 @@ package io.tidemark.broker.api.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.ApiDispatcher;
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.api.TestApis;
@@ -23,6 +22,7 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.node.KafkaIds;
 import io.tidemark.node.MonoClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -228,7 +228,7 @@ class GroupApisTest {
             if (version < 10) {
                 topic.setName(known ? "t" : "missing");
             } else {
-                topic.setTopicId(known ? ClusterView.uuid(TOPIC) : MISSING);
+                topic.setTopicId(known ? KafkaIds.uuid(TOPIC) : MISSING);
             }
             for (int partition : new int[] {0, 9}) {
                 topic.partitions()
@@ -253,7 +253,7 @@ class GroupApisTest {
         topics.add(
                 version < 10
                         ? new OffsetFetchRequestData.OffsetFetchRequestTopics().setName("t")
-                        : new OffsetFetchRequestData.OffsetFetchRequestTopics().setTopicId(ClusterView.uuid(TOPIC)));
+                        : new OffsetFetchRequestData.OffsetFetchRequestTopics().setTopicId(KafkaIds.uuid(TOPIC)));
         topics.get(0).setPartitionIndexes(List.of(0));
         return new OffsetFetchRequestData()
                 .setGroups(List.of(

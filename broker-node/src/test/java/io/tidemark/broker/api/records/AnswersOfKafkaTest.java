@@ -2,7 +2,6 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.TestBroker;
 import io.tidemark.model.PartitionId;
@@ -11,6 +10,7 @@ import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +98,7 @@ class AnswersOfKafkaTest extends HandDrivenBroker {
 
     private FakeCall fetchInEpoch(TopicState topic, int version, int leaderEpoch) {
         FetchRequest.PartitionData row =
-                new FetchRequest.PartitionData(ClusterView.uuid(topic.id()), 0, 0, 1 << 20, Optional.of(leaderEpoch));
+                new FetchRequest.PartitionData(KafkaIds.uuid(topic.id()), 0, 0, 1 << 20, Optional.of(leaderEpoch));
         FakeCall call = new FakeCall(
                 FetchRequest.Builder.forConsumer((short) version, 0, 1, Map.of(new TopicPartition("t", 0), row))
                         .build((short) version));

@@ -2,7 +2,6 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.api.TestBroker;
@@ -12,6 +11,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -334,7 +334,7 @@ class FetchHandlerTest extends HandDrivenBroker {
             rows.put(
                     new TopicPartition(topic.name(), partition),
                     new FetchRequest.PartitionData(
-                            ClusterView.uuid(topic.id()), offset, 0, 1 << 20, Optional.of(0), Optional.of(0)));
+                            KafkaIds.uuid(topic.id()), offset, 0, 1 << 20, Optional.of(0), Optional.of(0)));
         }
         return rows;
     }

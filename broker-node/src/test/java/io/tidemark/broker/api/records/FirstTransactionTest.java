@@ -14,6 +14,7 @@ import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.core.transaction.Request;
 import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.broker.core.transaction.TransactionSettings;
+import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -60,6 +61,11 @@ class FirstTransactionTest extends HandDrivenBroker {
         quorum.apply(new MetadataRecord.LevelFinalized(1));
         register(1, MetadataLevel.LATEST);
         QuorumMembership members = new QuorumMembership() {
+            @Override
+            public CompletionStage<BalanceReport> balance() {
+                return CompletableFuture.failedFuture(new IllegalStateException("no controller answers"));
+            }
+
             @Override
             public CompletionStage<QuorumQuery.MembersAnswer> members() {
                 return quorum.members();

@@ -2,7 +2,6 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.api.TestBroker;
@@ -28,6 +27,7 @@ import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,7 +174,7 @@ abstract class HandDrivenBroker {
         for (int partition : named) {
             rows.put(
                     new TopicPartition(topic.name(), partition),
-                    new FetchRequest.PartitionData(ClusterView.uuid(topic.id()), 0, 0, 1 << 20, Optional.empty()));
+                    new FetchRequest.PartitionData(KafkaIds.uuid(topic.id()), 0, 0, 1 << 20, Optional.empty()));
         }
         return fetch(session, FOR_EVER_MS, rows);
     }
@@ -186,7 +186,7 @@ abstract class HandDrivenBroker {
             rows.put(
                     new TopicPartition(topic.name(), partition),
                     new FetchRequest.PartitionData(
-                            ClusterView.uuid(topic.id()), offset, 0, 1 << 20, Optional.empty(), Optional.of(0)));
+                            KafkaIds.uuid(topic.id()), offset, 0, 1 << 20, Optional.empty(), Optional.of(0)));
         }
         return fetch(session, waitMs, rows);
     }
@@ -222,7 +222,7 @@ abstract class HandDrivenBroker {
     FakeCall send(TopicState topic, int partition, MemoryRecords records) {
         ProduceRequestData data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(1_000);
         ProduceRequestData.TopicProduceData row =
-                new ProduceRequestData.TopicProduceData().setTopicId(ClusterView.uuid(topic.id()));
+                new ProduceRequestData.TopicProduceData().setTopicId(KafkaIds.uuid(topic.id()));
         row.partitionData()
                 .add(new ProduceRequestData.PartitionProduceData()
                         .setIndex(partition)

@@ -104,7 +104,9 @@ class HandDrivenLoopTest extends HandDrivenBroker {
     void unsyncedBatchesAreAcknowledgedOnceTheDirectoryNamesTheLogNoMore() {
         TopicState topic = configured("flush.messages", "1");
         LogStore logs = loop.ports().logs();
-        assertThat(logs.synced(new LogName("t", 0))).isTrue();
+        assertThat(logs.synced(
+                        logs.found(new LogName("t", 0), topic.partition(0).id())))
+                .isTrue();
         FakeCall produced = send(topic, 0);
         turn();
         quorum.apply(new MetadataRecord.ConfigSet(ConfigResource.topic("t"), "flush.messages", null));
@@ -114,7 +116,9 @@ class HandDrivenLoopTest extends HandDrivenBroker {
         Runnable sync = blocking.poll();
         assertThat(produced.answer).isNotDone();
         blocking.poll().run();
-        assertThat(logs.synced(new LogName("t", 0))).isFalse();
+        assertThat(logs.synced(
+                        logs.found(new LogName("t", 0), topic.partition(0).id())))
+                .isFalse();
         turn();
         assertThat(produced.answer).as("it does not wait for the sync").isDone();
         sync.run();
@@ -130,7 +134,8 @@ class HandDrivenLoopTest extends HandDrivenBroker {
         assertThat(host.log().recoveryPoint()).isZero();
         configure("flush.messages", "1");
         assertThat(host.log().recoveryPoint()).isEqualTo(1);
-        assertThat(loop.ports().logs().synced(host.name())).isTrue();
+        assertThat(loop.ports().logs().synced(loop.ports().logs().found(host.name(), host.id())))
+                .isTrue();
     }
 
     @Test

@@ -2,9 +2,9 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -152,8 +152,7 @@ class MinBytesTest extends HandDrivenBroker {
         for (int partition : named) {
             rows.put(
                     new TopicPartition("t", partition),
-                    new FetchRequest.PartitionData(
-                            ClusterView.uuid(topic.id()), 0, 0, partitionBytes, Optional.empty()));
+                    new FetchRequest.PartitionData(KafkaIds.uuid(topic.id()), 0, 0, partitionBytes, Optional.empty()));
         }
         FakeCall call = new FakeCall(FetchRequest.Builder.forConsumer(FETCH_VERSION, FOR_EVER_MS, minBytes, rows)
                 .setMaxBytes(totalBytes)

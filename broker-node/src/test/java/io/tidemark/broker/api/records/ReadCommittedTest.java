@@ -2,7 +2,6 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.TestBroker;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
@@ -26,6 +25,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -319,7 +319,7 @@ class ReadCommittedTest extends HandDrivenBroker {
 
     private FakeCall read(long offset, int waitMs) {
         FetchRequest.PartitionData row =
-                new FetchRequest.PartitionData(ClusterView.uuid(topic.id()), offset, 0, 1 << 20, Optional.empty());
+                new FetchRequest.PartitionData(KafkaIds.uuid(topic.id()), offset, 0, 1 << 20, Optional.empty());
         FakeCall call = new FakeCall(
                 FetchRequest.Builder.forConsumer(FETCH_VERSION, waitMs, 1, Map.of(new TopicPartition("t", 0), row))
                         .isolationLevel(IsolationLevel.READ_COMMITTED)

@@ -2,9 +2,9 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -25,7 +25,7 @@ class ReplicaIdsTest extends HandDrivenBroker {
 
     private Errors fetchAsReplicaTwo(TopicState topic, int certificate) {
         FetchRequest.PartitionData position =
-                new FetchRequest.PartitionData(ClusterView.uuid(topic.id()), 0, 0, 1, Optional.empty());
+                new FetchRequest.PartitionData(KafkaIds.uuid(topic.id()), 0, 0, 1, Optional.empty());
         FakeCall call = new FakeCall(
                 FetchRequest.Builder.forReplica(FETCH_VERSION, 2, 1, 0, 1, Map.of(new TopicPartition("t", 0), position))
                         .build(FETCH_VERSION));

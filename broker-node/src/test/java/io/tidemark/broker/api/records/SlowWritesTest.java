@@ -2,7 +2,6 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.TestBroker;
 import io.tidemark.broker.core.replica.Explanation;
@@ -15,6 +14,7 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +82,7 @@ class SlowWritesTest extends HandDrivenBroker {
             long end = loop.host(topic.partition(partition).id()).log().logEndOffset();
             rows.put(
                     new TopicPartition("t", partition),
-                    new FetchRequest.PartitionData(ClusterView.uuid(topic.id()), end, 0, 1 << 20, Optional.empty()));
+                    new FetchRequest.PartitionData(KafkaIds.uuid(topic.id()), end, 0, 1 << 20, Optional.empty()));
         }
         for (int id : FOLLOWERS) {
             long epoch = quorum.get().broker(id).epoch();

@@ -2,12 +2,12 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.net.Allowance;
 import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.net.RegionsOf;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.nio.channels.FileChannel;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +43,7 @@ class ThrottledFetchTest extends HandDrivenBroker {
                 FetchMetadata.INITIAL,
                 Map.of(
                         new TopicPartition("t", 0),
-                        new FetchRequest.PartitionData(ClusterView.uuid(topic.id()), 0, 0, 1 << 20, Optional.empty())));
+                        new FetchRequest.PartitionData(KafkaIds.uuid(topic.id()), 0, 0, 1 << 20, Optional.empty())));
         assertThat(row(opening).records().sizeInBytes()).isZero();
         assertThat(row(opening).highWatermark()).isEqualTo(1);
 

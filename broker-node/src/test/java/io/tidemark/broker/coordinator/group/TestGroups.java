@@ -2,6 +2,7 @@ package io.tidemark.broker.coordinator.group;
 
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.coordinator.share.LogEnds;
+import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.TopicSettings;
 import java.util.Map;
@@ -27,6 +28,11 @@ public final class TestGroups {
                 partitions,
                 quorum,
                 newestConnection,
-                new Groups.Services(Optional.empty(), new NoOpStatePersister(), new LogEnds(null)));
+                new Groups.Services(
+                        Optional.empty(),
+                        new NoOpStatePersister(),
+                        new LogEnds(null),
+                        new SavedOffsets(quorum, quorum, quorum),
+                        Caller.BROKER::asking));
     }
 }

@@ -52,21 +52,21 @@ class LogStoreTest {
         DataDirectory directory = DataDirectory.open(disk, ROOT, new MemoryOffsetIndex(), "boot", "run");
         directory.startLoading();
         LogStore store = new LogStore(directory, ROOT);
-        PartitionId first = new PartitionId(new TopicId(1, 1), 0);
-        PartitionId second = new PartitionId(new TopicId(2, 2), 0);
-        List<PartitionId> granted = new ArrayList<>();
-        store.whenFree(LOG, first, () -> granted.add(first));
+        Claim first = new Claim(LOG, new PartitionId(new TopicId(1, 1), 0));
+        Claim second = new Claim(LOG, new PartitionId(new TopicId(2, 2), 0));
+        List<Claim> granted = new ArrayList<>();
+        store.whenFree(first, () -> granted.add(first));
         disk.faults((operation, path, bytes) -> {
             if (operation == SimDisk.Operation.CREATE) {
                 throw new IOException("no space left on device");
             }
         });
-        assertThatThrownBy(() -> store.create(LOG, first, LogSettings.DEFAULTS)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> store.create(first, LogSettings.DEFAULTS)).isInstanceOf(IOException.class);
         disk.faults((operation, path, bytes) -> {});
-        store.whenFree(LOG, second, () -> granted.add(second));
-        store.remove(LOG, first, null, Removal.DELETE);
+        store.whenFree(second, () -> granted.add(second));
+        store.remove(first, null, Removal.DELETE);
         assertThat(granted).containsExactly(first, second);
-        assertThat(store.create(LOG, second, LogSettings.DEFAULTS).log().logEndOffset())
+        assertThat(store.create(second, LogSettings.DEFAULTS).log().logEndOffset())
                 .isZero();
     }
 

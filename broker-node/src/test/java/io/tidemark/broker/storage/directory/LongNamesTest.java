@@ -79,7 +79,8 @@ class LongNamesTest {
         FoundLog log = stored(name);
         SegmentLog opened = directory.openLog(log, LogSettings.DEFAULTS).log();
         assertThat(opened.logEndOffset()).isEqualTo(10);
-        new LogStore(directory, root).remove(name, log.id(), opened, Removal.DELETE);
+        LogStore store = new LogStore(directory, root);
+        store.remove(store.found(name, log.id()), opened, Removal.DELETE);
         assertThat(disk.list(root))
                 .noneMatch(file -> file.startsWith(name.topic().substring(0, 9)));
     }

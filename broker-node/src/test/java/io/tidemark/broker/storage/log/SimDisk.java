@@ -69,6 +69,8 @@ public final class SimDisk implements Disk {
     /** Deleted directories whose deletion was not synced: a power loss may restore them with their content. */
     private final Set<Path> goneDirectories = new TreeSet<>();
 
+    /** The old names of directories whose new ones were not synced. */
+    private final Map<Path, Path> movedFrom = new TreeMap<>();
     /** Files whose sync failed. */
     private final List<Node> unwritten = new ArrayList<>();
 
@@ -152,6 +154,7 @@ public final class SimDisk implements Disk {
 
     private void restore(Map<Path, byte[]> files, Set<Path> folders) {
         live.clear();
+        movedFrom.clear();
         directories.clear();
         newDirectories.clear();
         goneDirectories.clear();
@@ -206,6 +209,12 @@ public final class SimDisk implements Disk {
 
     /** Loses power: anything that was not synced may be lost. Open files must not be used any more. */
     public void losePower() {
+        movedFrom.forEach((to, from) -> {
+            if (random.nextBoolean()) {
+                relocate(to, from);
+            }
+        });
+        movedFrom.clear();
         for (Path directory : List.copyOf(goneDirectories)) {
             if (random.nextBoolean()) {
                 directories.add(directory);
@@ -370,10 +379,21 @@ public final class SimDisk implements Disk {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
+        move(from, to);
+        keepNames(to.getParent());
+    }
+
+    @Override
+    public void move(Path from, Path to) throws IOException {
         faults.before(Operation.RENAME, from, 0);
         if (exists(to) && (directories.contains(from) || directories.contains(to))) {
             throw new FileAlreadyExistsException(to.toString());
         }
+        relocate(from, to);
+        movedFrom.put(to, from);
+    }
+
+    private void relocate(Path from, Path to) {
         for (NavigableMap<Path, Node> names : List.of(live, durable)) {
             for (Path path : List.copyOf(near(names, from).keySet())) {
                 if (path.startsWith(from)) {
@@ -387,7 +407,6 @@ public final class SimDisk implements Disk {
             directories.add(to);
             newDirectories.remove(from);
         }
-        keepNames(to.getParent());
     }
 
     @Override
@@ -425,6 +444,7 @@ public final class SimDisk implements Disk {
     }
 
     private void keepNames(Path directory) {
+        movedFrom.keySet().removeIf(moved -> directory.equals(moved.getParent()));
         newDirectories.removeIf(created -> directory.equals(created.getParent()));
         for (Path gone : List.copyOf(goneDirectories)) {
             if (directory.equals(gone.getParent())) {

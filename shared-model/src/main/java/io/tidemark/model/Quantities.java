@@ -1,16 +1,16 @@
-package io.tidemark.quorum.status;
+package io.tidemark.model;
 
 import java.util.Locale;
 
 /** Formats sizes and times for people; unknown ones, below 0, as a dash. */
-final class Quantities {
+public final class Quantities {
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
     private static final int STEP = 1024;
 
     private Quantities() {}
 
     /** {@code 512 B}, {@code 1.2 GiB}. */
-    static String bytes(long bytes) {
+    public static String bytes(long bytes) {
         if (bytes < 0) {
             return "-";
         }
@@ -24,7 +24,7 @@ final class Quantities {
     }
 
     /** {@code 12 s}, {@code 4 min}, {@code 2 h 5 min}, {@code 3 d 4 h}. */
-    static String time(long ms) {
+    public static String time(long ms) {
         if (ms < 0) {
             return "-";
         }

@@ -1,0 +1,153 @@
+package io.tidemark.broker.app;
+
+import com.google.common.math.LongMath;
+import io.tidemark.broker.controllers.link.QuorumLink;
+import io.tidemark.broker.partition.loop.OnLoops;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.partition.traffic.MovePace;
+import io.tidemark.broker.partition.traffic.Tally;
+import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.model.metadata.BalanceSettings;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.node.MonoClock;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The broker's part in balancing: it reports its loads to the active controller, and paces the moves. */
+final class BalanceWiring implements Part {
+    private static final Logger LOG = LoggerFactory.getLogger(BalanceWiring.class);
+    private static final long LOOK_MS = 1_000;
+    /** During moves the reports also show their progress. */
+    private static final long MOVING_REPORT_MS = 5_000;
+
+    /** A change of any of these makes the controller need a fresh report. */
+    private record Occasion(
+            int controller, long epoch, Set<Integer> brokers, Set<Integer> retiring, boolean lacksReserve) {}
+
+    private final BrokerContext broker;
+    private final QuorumLink link;
+    private final Partitions partitions;
+    private final DiskRoom room;
+
+    private MovePace pace = MovePace.FIRST;
+    private Tally counted = new Tally();
+    private Occasion occasion;
+    private long reportedMs = MonoClock.SYSTEM.now().ms();
+    private boolean moved;
+    private CompletableFuture<?> report = CompletableFuture.completedFuture(null);
+    private volatile long movingWriteRate;
+
+    BalanceWiring(BrokerContext broker, QuorumLink link, Partitions partitions, DiskRoom room) {
+        this.broker = broker;
+        this.link = link;
+        this.partitions = partitions;
+        this.room = room;
+        partitions.loop(0).ports().quotas().moveRate(pace.rate());
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.jobs().every(LOOK_MS, "report the loads to the balancer", this::look);
+    }
+
+    private void look() {
+        ClusterImage image = broker.image().get();
+        BrokerState self = image.broker(broker.id());
+        if (image.level() < MetadataLevel.BALANCER
+                || self == null
+                || self.epoch() != broker.epoch().getAsLong()) {
+            return;
+        }
+        MoveReason urgent = image.reassigning().stream()
+                .map(id -> image.partition(id).placing())
+                .filter(Placing::moving)
+                .map(Placing::move)
+                .min(Comparator.naturalOrder())
+                .orElse(MoveReason.NONE);
+        pace = pace.next(urgent, ackNanos(), BalanceSettings.of(image).maxRate());
+        partitions.loop(0).ports().quotas().moveRate(LongMath.saturatedAdd(pace.rate(), movingWriteRate));
+        moved |= urgent != MoveReason.NONE;
+        Occasion now = new Occasion(
+                link.controllers().get(0).id(),
+                self.epoch(),
+                Set.copyOf(image.brokers().keySet()),
+                image.retiring(),
+                room.low());
+        long sinceMs = MonoClock.SYSTEM.now().ms() - reportedMs;
+        if (report.isDone()
+                && (report.isCompletedExceptionally()
+                        || !now.equals(occasion)
+                        || sinceMs >= (moved ? MOVING_REPORT_MS : QuorumQuery.Load.EVERY_MS))) {
+            occasion = now;
+            reportedMs += sinceMs;
+            moved = urgent != MoveReason.NONE;
+            report = report(self, Math.max(1, sinceMs));
+        }
+    }
+
+    private double ackNanos() {
+        List<Tally> loops = OnLoops.askThoseThatTurn(
+                partitions.loops(), loop -> loop.tally().copy(), LOOK_MS);
+        Tally before = counted;
+        counted = loops.stream().anyMatch(Objects::isNull) ? before : Tally.sum(loops);
+        long requests = counted.of(Counted.ACKNOWLEDGED) - before.of(Counted.ACKNOWLEDGED);
+        return requests == 0
+                ? 0
+                : (double) (counted.of(Counted.ACKNOWLEDGED_NANOS) - before.of(Counted.ACKNOWLEDGED_NANOS)) / requests;
+    }
+
+    private CompletableFuture<?> report(BrokerState self, long sinceMs) {
+        List<QuorumQuery.ReplicaLoad> replicas = new ArrayList<>();
+        for (List<QuorumQuery.ReplicaLoad> ofLoop : OnLoops.askThoseThatTurn(
+                partitions.loops(),
+                loop -> loop.hosts().stream()
+                        .map(host -> host.takeLoad(sinceMs))
+                        .toList(),
+                LOOK_MS)) {
+            if (ofLoop == null) {
+                return CompletableFuture.failedFuture(new IllegalStateException("a loop does not turn"));
+            }
+            replicas.addAll(ofLoop);
+        }
+        QuorumQuery.DiskLoad disk = disk();
+        CompletableFuture<Long> sent = CompletableFuture.completedFuture(0L);
+        for (int first = 0; first == 0 || first < replicas.size(); first += QuorumQuery.Load.MOST_REPLICAS) {
+            QuorumQuery.Load part = new QuorumQuery.Load(
+                    self.id(),
+                    self.epoch(),
+                    disk,
+                    pace.rate(),
+                    first,
+                    replicas.size(),
+                    replicas.subList(first, Math.min(replicas.size(), first + QuorumQuery.Load.MOST_REPLICAS)));
+            sent = sent.thenCompose(before -> link.report(part));
+        }
+        return sent.whenComplete((rate, failure) -> {
+            if (failure == null) {
+                movingWriteRate = rate;
+            } else {
+                LOG.debug("the active controller did not take the loads: {}", failure.toString());
+            }
+        });
+    }
+
+    /** Counts as {@code df} does, without the blocks that the file system keeps from this user. */
+    private QuorumQuery.DiskLoad disk() {
+        File volume = broker.node().path().toFile();
+        long free = volume.getUsableSpace();
+        return new QuorumQuery.DiskLoad(volume.getTotalSpace() - volume.getFreeSpace() + free, free, room.low());
+    }
+}

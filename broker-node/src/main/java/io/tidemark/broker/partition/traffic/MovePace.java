@@ -1,0 +1,39 @@
+package io.tidemark.broker.partition.traffic;
+
+import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
+import io.tidemark.model.metadata.MoveReason;
+
+/**
+ * The rate at which a broker copies for the balancer: it rises by steps, and halves when producers wait longer (R7.112).
+ *
+ * @param rate bytes per second, without the new records of the moving partitions
+ * @param quietNanos the usual time of acks=all without moves; 0 if unknown
+ */
+public record MovePace(long rate, double quietNanos) {
+    private static final long LEAST = 10_000_000;
+    private static final long LEAST_FOR_REPAIR = 50_000_000;
+    private static final int STEPS = 20;
+    private static final double TOLERATED = 1.25;
+    /** The weight of one look in the usual time. */
+    private static final double WEIGHT = 0.2;
+
+    public static final MovePace FIRST = new MovePace(LEAST, 0);
+
+    /**
+     * @param urgent the most urgent move in the cluster; NONE if there is none
+     * @param ackNanos the mean time of acks=all since the last look; 0 without such requests
+     */
+    public MovePace next(MoveReason urgent, double ackNanos, long maxRate) {
+        long least = Math.min(maxRate, urgent == MoveReason.REPAIR ? LEAST_FOR_REPAIR : LEAST);
+        double usual = quietNanos == 0 ? ackNanos : quietNanos;
+        if (urgent == MoveReason.NONE) {
+            // Moves come in waves, so the rate fades between them and does not begin anew.
+            return new MovePace(
+                    Longs.constrainToRange(rate - maxRate / STEPS, least, maxRate),
+                    ackNanos == 0 ? usual : usual + WEIGHT * (ackNanos - usual));
+        }
+        long wanted = ackNanos > TOLERATED * usual ? rate / 2 : LongMath.saturatedAdd(rate, maxRate / STEPS);
+        return new MovePace(Longs.constrainToRange(wanted, least, maxRate), usual);
+    }
+}

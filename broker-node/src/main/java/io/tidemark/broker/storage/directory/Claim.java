@@ -1,0 +1,30 @@
+package io.tidemark.broker.storage.directory;
+
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.HiddenName;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One replica's hold on its partition id and on the name of a folder. {@link Claims} guards the fields. */
+public final class Claim {
+    final PartitionId id;
+    LogName wanted;
+    /** The name of the folder; null while the claim waits for one. */
+    volatile LogName held;
+    /** True from the creation of the log until its removal. */
+    boolean movable;
+
+    Runnable granted;
+    /** The claims that wait for this one's id or name, in order. */
+    final List<Claim> waiters = new ArrayList<>(0);
+
+    public Claim(LogName name, PartitionId id) {
+        this.id = id;
+        this.wanted = name;
+    }
+
+    LogName hiddenName() {
+        return new LogName(HiddenName.of(id.topicId()), id.partition());
+    }
+}

@@ -1,0 +1,158 @@
+package io.tidemark.broker.storage.directory;
+
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.log.LogName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+
+/**
+ * The disk as one open log sees it. The log keeps the path that its folder had at first, and this class leads each call to
+ * where the folder is now. So a rename stops neither appends nor compaction: open files stay open, and no call that takes a
+ * path overlaps it. Thread-safe.
+ */
+final class MovableFolder implements Disk {
+    private interface Query<T, E extends Exception> {
+        T get() throws E;
+    }
+
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    private final Disk disk;
+    private final Path first;
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private Path present;
+    private volatile LogName name;
+
+    MovableFolder(Disk disk, Path folder, LogName name) {
+        this.disk = disk;
+        this.first = folder;
+        this.present = folder;
+        this.name = name;
+    }
+
+    LogName name() {
+        return name;
+    }
+
+    /** Durable after the next sync of the data directory. */
+    void moveTo(LogName other) throws IOException {
+        Path target = LogFileNames.directory(first.getParent(), other);
+        LogFileNames.keepTopic(this, first, other);
+        lock.writeLock().lock();
+        try {
+            disk.move(present, target);
+            present = target;
+            name = other;
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    private Path now(Path path) {
+        return present.equals(first) || !path.startsWith(first) ? path : present.resolve(first.relativize(path));
+    }
+
+    private <T, E extends Exception> T get(Query<T, E> query) throws E {
+        // tryLock passes a rename that waits for a slow call, so that no event loop waits behind both.
+        if (!lock.readLock().tryLock()) {
+            lock.readLock().lock();
+        }
+        try {
+            return query.get();
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    private void run(Action action) throws IOException {
+        get(() -> {
+            action.run();
+            return null;
+        });
+    }
+
+    @Override
+    public File open(Path path) throws IOException {
+        return get(() -> disk.open(now(path)));
+    }
+
+    @Override
+    public File openPastCache(Path path) throws IOException {
+        return get(() -> disk.openPastCache(now(path)));
+    }
+
+    @Override
+    public File create(Path path) throws IOException {
+        return get(() -> disk.create(now(path)));
+    }
+
+    @Override
+    public boolean exists(Path path) {
+        return get(() -> disk.exists(now(path)));
+    }
+
+    @Override
+    public long size(Path path) throws IOException {
+        return get(() -> disk.size(now(path)));
+    }
+
+    @Override
+    public List<String> list(Path directory) throws IOException {
+        return get(() -> disk.list(now(directory)));
+    }
+
+    @Override
+    public void createDirectory(Path directory) throws IOException {
+        run(() -> disk.createDirectory(now(directory)));
+    }
+
+    @Override
+    public void addDirectory(Path directory) throws IOException {
+        run(() -> disk.addDirectory(now(directory)));
+    }
+
+    @Override
+    public byte[] read(Path path) throws IOException {
+        return get(() -> disk.read(now(path)));
+    }
+
+    @Override
+    public void replace(Path path, byte[] content) throws IOException {
+        run(() -> disk.replace(now(path), content));
+    }
+
+    @Override
+    public void put(Path path, byte[] content) throws IOException {
+        run(() -> disk.put(now(path), content));
+    }
+
+    @Override
+    public void copy(Path from, long position, Path to) throws IOException {
+        run(() -> disk.copy(now(from), position, now(to)));
+    }
+
+    @Override
+    public void link(Path from, Path to) throws IOException {
+        run(() -> disk.link(now(from), now(to)));
+    }
+
+    @Override
+    public void rename(Path from, Path to) throws IOException {
+        run(() -> disk.rename(now(from), now(to)));
+    }
+
+    @Override
+    public void delete(Path path) throws IOException {
+        run(() -> disk.delete(now(path)));
+    }
+
+    @Override
+    public void syncDirectory(Path directory) throws IOException {
+        run(() -> disk.syncDirectory(now(directory)));
+    }
+}

@@ -1,0 +1,38 @@
+package io.tidemark.console.api;
+
+import io.tidemark.console.cluster.OwnResources;
+import io.tidemark.console.cluster.User;
+import io.tidemark.console.http.Refusal;
+import io.tidemark.console.http.Request;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.model.metadata.OwnResource.DeletedTopic;
+import java.util.stream.Stream;
+
+/** {@code deleted}: the topics that can be restored. */
+record DeletedApi(OwnResources own) {
+    /** @param confirm repeats the name, if a topic that has it is to be replaced */
+    record Restore(String name, String confirm) {}
+
+    Rows<DeletedTopic> list(User user, Request request) {
+        return Rows.matching(
+                request,
+                Stream.of(own.read(user, OwnResource.DELETED, DeletedTopic[].class, "list the deleted topics")),
+                DeletedTopic::name);
+    }
+
+    Done restore(User user, Request request) {
+        Restore wanted = request.json(Restore.class);
+        if (wanted.name() == null) {
+            throw Refusal.badInput("the topic needs a name");
+        } else if (wanted.confirm() != null) {
+            Done.confirm(wanted.name(), wanted.confirm());
+        }
+        own.order(
+                user,
+                OwnResource.DELETED,
+                wanted.confirm() == null ? OwnResource.RESTORE : OwnResource.REPLACE,
+                TopicChanges.fitting(request.path().get(1) + " " + wanted.name()),
+                "restore the topic");
+        return new Done("restored the topic " + wanted.name());
+    }
+}

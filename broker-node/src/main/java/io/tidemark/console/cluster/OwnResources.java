@@ -1,0 +1,65 @@
+package io.tidemark.console.cluster;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.model.metadata.OwnResource;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+
+/** Reads and changes an {@link OwnResource} under the principal of a user. Blocks, and throws a Refusal. */
+public record OwnResources(KafkaCalls kafka) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    public <T> T read(User user, String resource, Class<T> type, String deed) {
+        DescribeConfigsRequestData data = new DescribeConfigsRequestData()
+                .setResources(List.of(new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(resource)));
+        DescribeConfigsResult result = kafka.read(
+                        user,
+                        kafka.here(),
+                        new DescribeConfigsRequest.Builder(data).build(),
+                        DescribeConfigsResponseData.class)
+                .results()
+                .get(0);
+        KafkaCalls.check(deed, result.errorCode(), result.errorMessage());
+        try {
+            return JSON.readValue(
+                    result.configs().stream()
+                            .map(DescribeConfigsResourceResult::value)
+                            .collect(Collectors.joining()),
+                    type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public void order(User user, String resource, String verb, String value, String deed) {
+        AlterConfigsResource own = new AlterConfigsResource()
+                .setResourceType(ConfigResource.Type.TOPIC.id())
+                .setResourceName(resource);
+        own.configs().add(new AlterableConfig().setName(verb).setValue(value));
+        IncrementalAlterConfigsRequestData data = new IncrementalAlterConfigsRequestData();
+        data.resources().add(own);
+        kafka.change(
+                        user,
+                        kafka.here(),
+                        new IncrementalAlterConfigsRequest.Builder(data).build(),
+                        IncrementalAlterConfigsResponseData.class)
+                .responses()
+                .forEach(row -> KafkaCalls.check(deed, row.errorCode(), row.errorMessage()));
+    }
+}

@@ -1,0 +1,111 @@
+package io.tidemark.drill.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
+import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.drill.DrillException;
+import io.tidemark.drill.Waiting;
+import io.tidemark.drill.plan.Action;
+import io.tidemark.drill.plan.Step;
+import io.tidemark.model.metadata.BalanceSettings;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.node.ClientSettings;
+import io.tidemark.node.OwnAdmin;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** Carries out the steps that use the balancer and undo. */
+record Tending(DrillCluster cluster, Admins admins) {
+    private static final int LIMIT_S = 600;
+    private static final String BALLAST = "drill.ballast";
+    private static final int BALLAST_PARTITIONS = 30;
+    private static final int RECORD_BYTES = 10_000;
+
+    /** Takes the brokers that join later out of the new cluster. */
+    void prepare(List<Step> steps) {
+        steps.stream()
+                .filter(step -> step.action() == Action.JOIN)
+                .flatMap(step -> step.nodeWords().stream())
+                .map(Integer::valueOf)
+                .forEach(id -> {
+                    cluster.signal(Set.of(id), "TERM");
+                    cluster.awaitGone(Set.of(id));
+                    admins.ask(admin -> admin.unregisterBroker(id).all());
+                });
+    }
+
+    void ballast(long megabytes) {
+        admins.ask(admin -> admin.createTopics(
+                        List.of(new NewTopic(BALLAST, Optional.of(BALLAST_PARTITIONS), Optional.empty())))
+                .all());
+        Map<String, Object> settings = ClientSettings.withLogin(
+                Map.of("bootstrap.servers", cluster.bootstrap(), "batch.size", 10 * RECORD_BYTES));
+        // Faster writes could make a follower leave an ISR, which no step would explain.
+        RateLimiter pace = RateLimiter.create(20_000_000 / (double) RECORD_BYTES);
+        AtomicReference<Exception> failed = new AtomicReference<>();
+        try (KafkaProducer<byte[], byte[]> producer =
+                new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            byte[] value = new byte[RECORD_BYTES];
+            for (long n = 0; n < megabytes * 1_000_000 / RECORD_BYTES; n++) {
+                pace.acquire();
+                producer.send(
+                        new ProducerRecord<>(BALLAST, (int) (n / 10 % BALLAST_PARTITIONS), null, value),
+                        (written, failure) -> failed.compareAndSet(null, failure));
+            }
+        }
+        if (failed.get() != null) {
+            throw new DrillException("cannot write the ballast: " + failed.get(), failed.get());
+        }
+    }
+
+    /** Ends in the mode advise, so that the repairs at the end of the drill move nothing. Returns the outcome in words. */
+    String balance(Runnable whileWaiting) {
+        admins.ask(admin -> new OwnAdmin(admin).order(OwnResource.BALANCE, OwnResource.UNPIN, ""));
+        admins.ask(admin -> new OwnAdmin(admin).setForCluster(BalanceSettings.MODE, "on"));
+        RateLimiter looks = RateLimiter.create(1);
+        Waiting.until("the balancer to fill all live brokers and to empty the others", LIMIT_S, () -> {
+            whileWaiting.run();
+            return looks.tryAcquire() && isDone();
+        });
+        admins.ask(admin -> new OwnAdmin(admin).setForCluster(BalanceSettings.MODE, "advise"));
+        JsonNode brokers = describe(OwnResource.BALANCE).path("brokers");
+        return "the brokers have " + brokers.findValuesAsText("replicas") + " replicas and "
+                + brokers.findValuesAsText("leaders") + " leaders";
+    }
+
+    private boolean isDone() {
+        try {
+            JsonNode report = describe(OwnResource.BALANCE);
+            return report.path("moves").isEmpty()
+                    && Streams.stream(report.path("brokers"))
+                            .allMatch(broker -> broker.path("present").asBoolean()
+                                    == (broker.path("replicas").asInt() > 0));
+        } catch (DrillException e) {
+            // The next request goes to another broker.
+            return false;
+        }
+    }
+
+    void restore(String topic) {
+        JsonNode deleted = Streams.stream(describe(OwnResource.DELETED))
+                .filter(one -> one.path("name").asText().equals(topic))
+                .findFirst()
+                .orElseThrow(() -> new DrillException("the cluster keeps no deleted topic " + topic));
+        admins.ask(admin -> new OwnAdmin(admin)
+                .order(
+                        OwnResource.DELETED,
+                        OwnResource.RESTORE,
+                        deleted.path("id").asText() + " " + topic));
+    }
+
+    private JsonNode describe(String resource) {
+        return Tool.json(admins.ask(admin -> new OwnAdmin(admin).describe(resource)));
+    }
+}

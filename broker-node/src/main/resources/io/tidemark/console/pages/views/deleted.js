@@ -1,0 +1,59 @@
+import { change, useApi } from "../parts/api.js";
+import { Action } from "../parts/dialog.js";
+import { h } from "../parts/dom.js";
+import { Card, Command, Field } from "../parts/frame.js";
+import { go, route } from "../parts/route.js";
+import { Table } from "../parts/table.js";
+import { count, duration, number, time } from "../parts/words.js";
+
+function Restore({ topic, replace }) {
+  async function act({ name = topic.name, confirm }) {
+    const { message } = await change("POST", ["deleted", topic.id, "restore"], { name: name.trim(), confirm });
+    go(["topics", name.trim()]);
+    return message;
+  }
+  const command = h(Command, { text: `topic restore ${topic.id}${replace ? " --replace" : ""}` });
+  return replace
+    ? h(
+        Action,
+        { label: "Replace", title: `Replace ${topic.name}`, verb: "Replace topic", confirm: topic.name, act },
+        h("p", null, "This deletes the topic that has the name now. That one can be restored in turn."),
+        command,
+      )
+    : h(
+        Action,
+        { label: "Restore", title: `Restore ${topic.name}`, verb: "Restore topic", act },
+        h("p", null, "The topic comes back with its records, its settings and the offsets of its groups."),
+        h(Field, {
+          label: "Name",
+          name: "name",
+          required: true,
+          defaultValue: topic.nameTaken ? `${topic.name}-restored` : topic.name,
+          hint: topic.nameTaken && "Another topic has its old name.",
+        }),
+        command,
+      );
+}
+
+const COLUMNS = [
+  ["Topic", (topic) => [topic.name, h("small", null, count(topic.partitions, "partition"))], "name"],
+  ["Deleted", (topic) => `${time(topic.deletedMs)} by ${topic.by}`, "wide"],
+  ["Stays for", (topic) => duration(Math.max(0, topic.untilMs - Date.now()) / 1000)],
+  ["Undo", (topic) => [h(Restore, { topic }), " ", topic.nameTaken && h(Restore, { topic, replace: true })]],
+];
+
+/** Shows nothing while there is no such topic. The filter of the page finds the older ones. */
+export function Deleted() {
+  const { total, rows } = useApi(["deleted"], { q: route().query.q, limit: 10 }).data ?? {};
+  return (
+    total > 0 &&
+    h(
+      Card,
+      {
+        title: "Deleted topics",
+        tools: total > rows.length && h("span.muted", null, `the newest ${rows.length} of ${number(total)}`),
+      },
+      h(Table, { page: rows, columns: COLUMNS }),
+    )
+  );
+}

@@ -1,0 +1,89 @@
+package io.tidemark.quorum.core;
+
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.BalanceSettings;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumCommand.ReplicaMove;
+import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.quorum.core.balance.RunningMoves;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Turns the balancer's moves into reassignments. Drops a move if the cluster has changed since it was planned (R7.111). */
+final class BalancerMoves {
+    private BalancerMoves() {}
+
+    static Decision decide(ClusterImage image, QuorumCommand.MoveReplicas command, DecideContext context) {
+        List<MetadataRecord> records = new ArrayList<>();
+        Set<PartitionId> seen = new HashSet<>();
+        for (ReplicaMove move : command.moves()) {
+            PartitionState state = image.partition(move.id());
+            if (state != null
+                    && state.partitionEpoch() == move.partitionEpoch()
+                    && seen.add(move.id())
+                    && image.level() >= MetadataLevel.BALANCER
+                    && holds(image, state, move, context)) {
+                change(
+                                new PartitionChange(
+                                        state, PartitionMoves.acceptable(image, context.outOfService(), state)),
+                                state,
+                                move)
+                        .build()
+                        .ifPresent(records::add);
+            }
+        }
+        return Decision.of(records, new QuorumReply.Done(), Causes.controller("MoveReplicas", command.why()));
+    }
+
+    private static boolean holds(ClusterImage image, PartitionState state, ReplicaMove move, DecideContext context) {
+        boolean underWay = state.placing().moving() && state.adding().equals(List.of(move.to()));
+        if (move.reason() == MoveReason.NONE) {
+            return underWay && RunningMoves.isDispensable(state, move.to());
+        } else if (move.from() == move.to()
+                || !state.replicas().contains(move.from())
+                || !state.hasLeader()
+                || !PartitionMoves.active(image, move.to())) {
+            return false;
+        } else if (underWay && state.removing().contains(move.from())) {
+            return true;
+        }
+        boolean wanted = switch (move.reason()) {
+            case REPAIR -> !PartitionMoves.active(image, move.from());
+            case RETIRE -> image.retiring().contains(move.from());
+            default -> move.reason().movesPinned() || !state.placing().pinned();
+        };
+        boolean possible = move.reason() == MoveReason.LEADERS
+                ? !state.reassigning() && state.isr().contains(move.to())
+                : (underWay || !state.reassigning() && !state.replicas().contains(move.to()));
+        return wanted
+                && possible
+                && !image.retiring().contains(move.to())
+                && BalanceSettings.of(image).starts(move.reason(), context.now());
+    }
+
+    private static PartitionChange change(PartitionChange change, PartitionState state, ReplicaMove move) {
+        List<Integer> replicas = RunningMoves.origin(state);
+        if (move.reason() == MoveReason.NONE) {
+            return change.assignment(new PartitionChange.Assignment(replicas, List.of(), List.of()), state.minIsr());
+        } else if (move.reason() == MoveReason.LEADERS) {
+            Collections.swap(replicas, replicas.indexOf(move.from()), replicas.indexOf(move.to()));
+            return change.assignment(new PartitionChange.Assignment(replicas, List.of(), List.of()), state.minIsr())
+                    .mode(LeaderElection.Mode.PREFERRED);
+        }
+        replicas.set(replicas.indexOf(move.from()), move.to());
+        replicas.add(move.from());
+        return change.assignment(
+                        new PartitionChange.Assignment(replicas, List.of(move.to()), List.of(move.from())),
+                        state.minIsr())
+                .placing(new Placing(state.placing().pinned(), move.reason()));
+    }
+}

@@ -1,0 +1,115 @@
+package io.tidemark.quorum.core.balance;
+
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.WallTime;
+import io.tidemark.model.metadata.BalanceReport;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumQuery;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The balancer during one term of the active controller: takes the brokers' reports, and runs the passes. Not thread-safe. */
+public final class Balancer {
+
+    static final long PASS_MS = 10_000;
+    /** While moves run, or after an order, a pass may follow this soon; once more for each {@link #LARGE} replicas. */
+    private static final long SOON_MS = 1_000;
+
+    private static final int LARGE = 100_000;
+
+    /** A purge before its time. It is worth a warning until the topics would have gone anyway. */
+    private record EarlyPurge(String words, long untilMs) {}
+
+    private final Loads loads;
+    private Timers timers;
+    private ClusterImage seen = ClusterImage.EMPTY;
+    private long passMs;
+    private boolean busy;
+    private EarlyPurge early;
+
+    public Balancer(MonoTime now) {
+        this.loads = new Loads(now);
+        this.timers = new Timers(now.ms());
+        this.passMs = now.ms();
+    }
+
+    /** Returns the write rate of the moving partitions that the broker leads or receives. */
+    public long reported(ClusterImage image, QuorumQuery.Load part, MonoTime now) {
+        busy |= loads.of(image.broker(part.brokerId()), now) == null;
+        loads.take(image, part, now);
+        return image.reassigning().stream()
+                .map(image::partition)
+                .filter(state -> state.placing().moving()
+                        && (state.leader() == part.brokerId() || state.adding().contains(part.brokerId())))
+                .mapToLong(state -> loads.of(state.id()).lastWriteRate)
+                .sum();
+    }
+
+    /** Runs a pass if one is due, and returns its commands. */
+    public List<QuorumCommand> due(ClusterImage image, MonoTime now, WallTime wall) {
+        boolean news = image.retiring() != seen.retiring()
+                || image.configs() != seen.configs()
+                || image.undo() != seen.undo()
+                || image.brokers() != seen.brokers();
+        long replicas = image.brokers().keySet().stream()
+                .mapToLong(id -> image.partitionsOf(id).size())
+                .sum();
+        if (image.level() < MetadataLevel.BALANCER
+                || now.ms() - passMs < (busy || news ? SOON_MS * (1 + replicas / LARGE) : PASS_MS)) {
+            return List.of();
+        }
+        passMs = now.ms();
+        seen = image;
+        loads.forgetAllBut(image);
+        Optional<QuorumCommand.PurgeTopics> purge = Purges.due(image, loads, now, wall);
+        if (purge.isPresent() && !purge.get().reason().equals(Purges.TIME_IS_OVER)) {
+            // The room that it makes may spare the moves.
+            early = early(image, purge.get());
+            busy = true;
+            return List.of(purge.get());
+        }
+        Planner.Plan plan = Planner.plan(image, loads, timers, now, wall);
+        timers = plan.timers();
+        busy = plan.busy() || purge.isPresent();
+        return Stream.concat(purge.stream(), plan.commands().stream()).toList();
+    }
+
+    private static EarlyPurge early(ClusterImage image, QuorumCommand.PurgeTopics purge) {
+        List<Deletion> purged = purge.deletions().stream()
+                .map(ref -> image.undo().deletion(ref.topicId()))
+                .toList();
+        return new EarlyPurge(
+                "the deleted topic " + purged.get(0).name()
+                        + (purged.size() == 1 ? " was" : " and " + (purged.size() - 1) + " more were")
+                        + " purged early: " + purge.reason(),
+                purged.get(0).untilMs());
+    }
+
+    /** Plans anew, and changes nothing. */
+    public BalanceReport report(ClusterImage image, MonoTime now, WallTime wall) {
+        return Planner.plan(image, loads, timers, now, wall).report();
+    }
+
+    /** The brokers that new partitions avoid. */
+    public Set<Integer> fullBrokers(ClusterImage image, MonoTime now) {
+        return image.brokers().values().stream()
+                .filter(broker -> loads.of(broker, now) != null
+                        && loads.of(broker, now).disk().used() > Relief.ROOMY)
+                .map(BrokerState::id)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Names the last early purge. */
+    public Optional<String> warning(WallTime now) {
+        return Optional.ofNullable(early)
+                .filter(last -> now.ms() < last.untilMs())
+                .map(EarlyPurge::words);
+    }
+}

@@ -1,0 +1,149 @@
+package io.tidemark.quorum.core.balance;
+
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The cluster as it will be after all moves, those under way and those planned so far. Lives for one pass. */
+final class Layout {
+    /** Bounds the time of a pass. The next pass plans further. */
+    static final int MOST_MOVES = 200;
+
+    final ClusterImage image;
+    final SortedMap<Integer, Node> nodes = new TreeMap<>();
+    /** The brokers that are present and stay. */
+    final List<Node> targets;
+
+    final List<Part> parts = new ArrayList<>();
+    final List<Move> running = new ArrayList<>();
+    final List<Move> planned = new ArrayList<>();
+
+    private final double[] means = new double[Load.values().length];
+    /** The replicas of each topic on a broker; counted on first use. */
+    private final Map<Node, Map<TopicId, Integer>> topics = new HashMap<>();
+
+    Layout(ClusterImage image, Loads loads, MonoTime now) {
+        this.image = image;
+        Function<Integer, Node> create = id -> new Node(id, image, loads.of(image.broker(id), now));
+        image.brokers().keySet().forEach(id -> nodes.computeIfAbsent(id, create));
+        for (TopicState topic : image.allTopics()) {
+            for (PartitionState state : topic.partitions()) {
+                add(new Part(topic, state, loads), create);
+            }
+        }
+        targets = nodes.values().stream()
+                .filter(node -> node.present && !node.retiring)
+                .toList();
+        if (targets.stream().allMatch(node -> node.capacity() > 0)) {
+            double meanDisk =
+                    targets.stream().mapToLong(Node::capacity).average().orElse(1);
+            targets.forEach(node -> node.size = node.capacity() / meanDisk);
+        }
+        for (Load load : Load.values()) {
+            means[load.ordinal()] =
+                    nodes.values().stream().mapToDouble(node -> node.load(load)).sum() / Math.max(1, targets.size());
+        }
+    }
+
+    private void add(Part part, Function<Integer, Node> create) {
+        PartitionState state = part.state;
+        int place = 0;
+        for (Integer id : state.replicas()) {
+            Node node = nodes.computeIfAbsent(id, create);
+            if (state.removing().contains(id)) {
+                node.leaving += part.bytes;
+            } else {
+                put(part, place++, node);
+            }
+        }
+        part.replicas[0].count(Load.OF_LEADERS, part, 1);
+        parts.add(part);
+        if (state.placing().moving()) {
+            running.add(new Move(
+                    part,
+                    nodes.get(state.removing().get(0)),
+                    nodes.get(state.adding().get(0)),
+                    state.placing().move()));
+        }
+    }
+
+    private static void put(Part part, int place, Node node) {
+        part.replicas[place] = node;
+        node.parts.add(part);
+        node.used += part.bytes;
+        node.count(Load.OF_REPLICAS, part, 1);
+    }
+
+    void plan(Move move) {
+        Part part = move.part();
+        Node from = move.from();
+        part.replicas[0].count(Load.OF_LEADERS, part, -1);
+        if (move.reason() == MoveReason.LEADERS) {
+            part.replicas[part.placeOf(move.to())] = from;
+            part.replicas[0] = move.to();
+        } else {
+            topicsOf(from).merge(part.topic.id(), -1, Integer::sum);
+            topicsOf(move.to()).merge(part.topic.id(), 1, Integer::sum);
+            put(part, part.placeOf(from), move.to());
+            from.parts.remove(part);
+            from.used -= part.bytes;
+            from.leaving += part.bytes;
+            from.count(Load.OF_REPLICAS, part, -1);
+        }
+        part.replicas[0].count(Load.OF_LEADERS, part, 1);
+        part.movable = false;
+        planned.add(move);
+    }
+
+    boolean isFull() {
+        return planned.size() >= MOST_MOVES;
+    }
+
+    Map<TopicId, Integer> topicsOf(Node node) {
+        return topics.computeIfAbsent(
+                node,
+                first -> node.parts.stream()
+                        .collect(Collectors.toMap(part -> part.topic.id(), part -> 1, Integer::sum)));
+    }
+
+    double mean(Load load) {
+        return means[load.ordinal()];
+    }
+
+    /** How much the sum of squares of relative loads grows if the broker gains (1) or loses (-1) the partition. */
+    double growth(Load load, Node node, Part part, int sign) {
+        // A load whose gaps are all too small to close must not outweigh the others.
+        double scale = Math.max(mean(load), load.finest() / Evening.BEGINS);
+        double change = sign * load.of(part);
+        return change * (2 * node.load(load) + change) / node.weight(load) / (scale * scale);
+    }
+
+    double growth(List<Load> loads, Node node, Part part, int sign) {
+        double sum = 0;
+        for (Load load : loads) {
+            sum += growth(load, node, part, sign);
+        }
+        return sum;
+    }
+
+    String topicOf(Part part) {
+        return part.topic.hidden()
+                ? "deleted " + image.undo().deletion(part.topic.id()).name()
+                : part.topic.name();
+    }
+
+    String nameOf(Part part) {
+        return topicOf(part) + "-" + part.state.id().partition();
+    }
+}

@@ -1,0 +1,78 @@
+package io.tidemark.quorum.core.balance;
+
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One broker in a {@link Layout}. */
+final class Node {
+    final int id;
+    /** Null if the broker is not registered. */
+    final String rack;
+
+    final boolean present;
+    final boolean retiring;
+    /** Null if it has not reported. */
+    final Loads.OfBroker report;
+
+    final List<Part> parts = new ArrayList<>();
+    private final double[] loads = new double[Load.values().length];
+
+    /** Its disk relative to the mean disk. */
+    double size = 1;
+    /** Bytes in use once all moves have ended. */
+    long used;
+    /** Bytes of replicas that move away, and take their room until then. */
+    long leaving;
+
+    Node(int id, ClusterImage image, Loads.OfBroker report) {
+        BrokerState state = image.broker(id);
+        this.id = id;
+        this.rack = state == null ? null : state.rack();
+        this.present = state != null && state.active();
+        this.retiring = image.retiring().contains(id);
+        this.report = report;
+        this.used = report == null ? 0 : capacity() - report.disk().free() - report.logBytes();
+    }
+
+    long capacity() {
+        return report == null ? 0 : report.disk().capacity();
+    }
+
+    /** The fraction of the disk that is in use once all moves have ended; 0 if unknown. */
+    double filled() {
+        return capacity() <= 0 ? 0 : (double) used / capacity();
+    }
+
+    boolean hasRoom(Part part, double limit) {
+        return capacity() <= 0 || !report.disk().lacksReserve() && used + leaving + part.bytes < limit * capacity();
+    }
+
+    /** The bytes of that partition which it has reported. */
+    long holds(Part part) {
+        return report == null ? 0 : report.bytes().getOrDefault(part.state.id(), 0L);
+    }
+
+    double load(Load load) {
+        return loads[load.ordinal()];
+    }
+
+    double weight(Load load) {
+        return load == Load.BYTES ? size : 1;
+    }
+
+    /** The load that a mean broker would feel in its place. */
+    double level(Load load) {
+        return load(load) / weight(load);
+    }
+
+    /** A hidden topic is about to go, so it is no reason to move others. */
+    void count(List<Load> which, Part part, int sign) {
+        if (!part.topic.hidden()) {
+            for (Load load : which) {
+                loads[load.ordinal()] += sign * load.of(part);
+            }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.tidemark.quorum.core.balance;
+
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicState;
+import java.util.Objects;
+
+/** One partition in a {@link Layout}. */
+final class Part {
+    final TopicState topic;
+    final PartitionState state;
+    final long bytes;
+    final double writeRate;
+    final double servedRate;
+    /** Once its move has ended; the preferred leader first. */
+    final Node[] replicas;
+    /** False if it has a move already, or no leader to copy from. */
+    boolean movable;
+
+    Part(TopicState topic, PartitionState state, Loads loads) {
+        Loads.OfPartition known = loads.of(state.id());
+        this.topic = topic;
+        this.state = state;
+        this.bytes = known.bytes;
+        this.writeRate = loads.writeRate(known);
+        this.servedRate = loads.servedRate(known);
+        this.replicas = new Node[state.targetReplicas()];
+        this.movable = !state.reassigning() && state.hasLeader();
+    }
+
+    /** True if a move that is not urgent may take it. */
+    boolean isFree() {
+        return movable
+                && !state.placing().pinned()
+                && !topic.hidden()
+                && state.isr().size() == replicas.length;
+    }
+
+    /** -1 if the broker has no replica. */
+    int placeOf(Node node) {
+        for (int i = 0; i < replicas.length; i++) {
+            if (replicas[i] == node) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    int replicasIn(String rack) {
+        int count = 0;
+        for (Node replica : replicas) {
+            count += Objects.equals(replica.rack, rack) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** True if its replicas are spread at least as evenly after such a move. */
+    boolean keepsSpread(String from, String to) {
+        return Objects.equals(from, to) || replicasIn(to) < replicasIn(from);
+    }
+}

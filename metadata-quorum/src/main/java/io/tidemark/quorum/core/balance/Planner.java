@@ -1,0 +1,215 @@
+package io.tidemark.quorum.core.balance;
+
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.Quantities;
+import io.tidemark.model.WallTime;
+import io.tidemark.model.metadata.BalanceReport;
+import io.tidemark.model.metadata.BalanceSettings;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumQuery;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** One pass of the balancer: decides which steps are due, and takes them in the order of R7.110. Changes none of its inputs. */
+final class Planner {
+    static final long CALM_MS = 5 * 60_000L;
+    static final long WIDE_MS = 10 * 60_000L;
+    /** A broker is new while it has less than this fraction of the mean number of replicas. */
+    private static final double NEW = 0.1;
+
+    /** @param busy true if moves run or begin */
+    record Plan(List<QuorumCommand> commands, BalanceReport report, Timers timers, boolean busy) {}
+
+    private final Layout layout;
+    private final Timers timers;
+    private final BalanceSettings settings;
+    private final long nowMs;
+    private final boolean acts;
+    private final boolean knowsWriteRates;
+    private final List<String> obstacles = new ArrayList<>();
+
+    private Planner(ClusterImage image, Loads loads, Timers timers, MonoTime now, WallTime wall) {
+        this.layout = new Layout(image, loads, now);
+        this.timers = timers.copy();
+        this.settings = BalanceSettings.of(image);
+        this.nowMs = now.ms();
+        this.acts = settings.starts(MoveReason.EVEN, wall);
+        this.knowsWriteRates = loads.coverADay(now);
+    }
+
+    static Plan plan(ClusterImage image, Loads loads, Timers timers, MonoTime now, WallTime wall) {
+        return new Planner(image, loads, timers, now, wall).plan(wall);
+    }
+
+    private Plan plan(WallTime wall) {
+        timers.seeBrokers(layout, nowMs);
+        List<Node> lost = lost();
+        List<Move> begun = new RunningMoves(layout, timers, nowMs, node -> acts && lost.contains(node), obstacles::add)
+                .corrections();
+        List<Integer> silent = layout.targets.stream()
+                .filter(node -> node.report == null)
+                .map(node -> node.id)
+                .toList();
+        if (silent.isEmpty()) {
+            takeSteps(lost);
+        } else {
+            obstacles.add("the balancer waits for the loads of the brokers " + silent + ", which report every "
+                    + Quantities.time(QuorumQuery.Load.EVERY_MS));
+        }
+        Admission admission = new Admission(layout.running);
+        for (Move move : layout.planned) {
+            if (settings.starts(move.reason(), wall) && admission.admits(move)) {
+                begun.add(move);
+            }
+        }
+        List<QuorumCommand> commands = new ArrayList<>();
+        begun.stream()
+                .collect(Collectors.groupingBy(Move::why, LinkedHashMap::new, Collectors.toList()))
+                .forEach((why, moves) -> commands.add(new QuorumCommand.MoveReplicas(
+                        moves.stream().map(Move::row).toList(), why)));
+        return new Plan(
+                commands,
+                new Forecast(layout, settings).report(obstacles, wall),
+                timers,
+                !begun.isEmpty() || !layout.running.isEmpty());
+    }
+
+    /** Returns the brokers whose replicas are to be replaced. */
+    private List<Node> lost() {
+        List<Node> absent = layout.nodes.values().stream()
+                .filter(node -> !node.present && !node.parts.isEmpty())
+                .toList();
+        long all = absent.size()
+                + layout.nodes.values().stream().filter(node -> node.present).count();
+        if (3L * absent.size() > all) {
+            obstacles.add(
+                    absent.size() + " of " + all
+                            + " brokers are absent, so none is replaced: the network is the likelier cause. Start them, or retire those that are gone for good");
+            return List.of();
+        }
+        List<Node> lost = new ArrayList<>();
+        for (Node node : absent) {
+            long leftMs = settings.replaceAfterMs() - timers.absentMs(node, nowMs);
+            if (leftMs <= 0) {
+                lost.add(node);
+            } else if (!node.retiring) {
+                obstacles.add("broker " + node.id + " is absent, so nothing is evened out; it counts as lost in "
+                        + Quantities.time(leftMs));
+            }
+        }
+        return lost;
+    }
+
+    private void takeSteps(List<Node> lost) {
+        Relief relief = new Relief(layout, timers, obstacles::add);
+        List<Node> repaired = lost.stream().filter(node -> !node.retiring).toList();
+        // Moves that are only advice must not take the places of those that begin.
+        relief.evacuate(acts ? repaired : List.of(), MoveReason.REPAIR);
+        relief.evacuate(
+                layout.nodes.values().stream().filter(node -> node.retiring).toList(), MoveReason.RETIRE);
+        relief.evacuate(acts ? List.of() : repaired, MoveReason.REPAIR);
+        relief.relieveDisks();
+        if (!isCalm()) {
+            timers.wideSince.clear();
+            return;
+        }
+        if (!layout.planned.isEmpty()) {
+            return;
+        }
+        Evening replicas = new Evening(layout, timers, MoveReason.EVEN, knowsWriteRates);
+        findNewBrokers(replicas);
+        boolean due = !timers.filling.isEmpty() || isDue(replicas, MoveReason.EVEN);
+        // A new active controller may have missed the return of a broker.
+        if (due || nowMs - timers.beganMs >= CALM_MS) {
+            relief.spreadOverRacks();
+        }
+        if (due && layout.planned.isEmpty()) {
+            even(replicas, MoveReason.EVEN);
+        }
+        if (layout.planned.isEmpty() && layout.running.isEmpty()) {
+            Evening leaders = new Evening(layout, timers, MoveReason.LEADERS, true);
+            if (isDue(leaders, MoveReason.LEADERS)) {
+                even(leaders, MoveReason.LEADERS);
+            }
+        } else if (acts && due) {
+            timers.evening.add(MoveReason.LEADERS);
+        }
+    }
+
+    private boolean isCalm() {
+        timers.returnedAt.values().removeIf(atMs -> nowMs - atMs >= CALM_MS);
+        timers.returnedAt.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .ifPresent(last -> obstacles.add(
+                        "broker " + last.getKey() + " has just returned, so nothing is evened out for another "
+                                + Quantities.time(last.getValue() + CALM_MS - nowMs)));
+        return timers.returnedAt.isEmpty()
+                && layout.nodes.values().stream()
+                        .allMatch(node -> node.present
+                                || layout.image.partitionsOf(node.id).isEmpty());
+    }
+
+    private void findNewBrokers(Evening replicas) {
+        if (timers.evening.contains(MoveReason.EVEN) && timers.filling.isEmpty()) {
+            return;
+        }
+        // A new active controller goes on with the targets of the former one.
+        layout.running.stream()
+                .filter(move -> move.reason() == MoveReason.EVEN)
+                .forEach(move -> timers.filling.add(move.to().id));
+        layout.targets.stream()
+                .filter(node -> node.load(Load.REPLICAS) < NEW * layout.mean(Load.REPLICAS)
+                        && replicas.tooWide(gap -> gap.low() == node).isPresent())
+                .forEach(node -> timers.filling.add(node.id));
+    }
+
+    private boolean isDue(Evening evening, MoveReason step) {
+        if (timers.evening.contains(step)) {
+            return true;
+        }
+        Optional<Evening.Gap> gap = evening.tooWide(any -> true);
+        if (gap.isEmpty()) {
+            timers.wideSince.remove(step);
+            return false;
+        }
+        long leftMs = timers.wideSince.computeIfAbsent(step, first -> nowMs) + WIDE_MS - nowMs;
+        if (leftMs <= 0 || !acts) {
+            return true;
+        }
+        obstacles.add(gap.get().words() + "; the balancer acts if that lasts for another " + Quantities.time(leftMs));
+        return false;
+    }
+
+    private boolean isRunning(MoveReason step) {
+        return layout.running.stream().anyMatch(move -> move.reason() == step);
+    }
+
+    private void even(Evening evening, MoveReason step) {
+        boolean begins = timers.evening.contains(step) || evening.canNarrowAWideGap();
+        boolean goesOn = (begins && evening.close()) || isRunning(step);
+        if (!goesOn && !timers.filling.isEmpty()) {
+            // A new broker that cannot be filled must not keep the others from being evened out.
+            Set<Integer> filled = Set.copyOf(timers.filling);
+            timers.filling.clear();
+            timers.evening.remove(step);
+            Optional<Evening.Gap> left = evening.tooWide(gap -> filled.contains(gap.low().id));
+            if (isDue(evening, step)) {
+                even(evening, step);
+            } else {
+                left.map(evening::obstacle).ifPresent(obstacles::add);
+            }
+        } else if (goesOn) {
+            timers.evening.add(step);
+        } else {
+            timers.evening.remove(step);
+            evening.tooWide(any -> true).map(evening::obstacle).ifPresent(obstacles::add);
+        }
+    }
+}

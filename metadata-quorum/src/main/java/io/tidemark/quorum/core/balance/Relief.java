@@ -1,0 +1,168 @@
+package io.tidemark.quorum.core.balance;
+
+import io.tidemark.model.metadata.MoveReason;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+/** Finds the targets for replicas that have to leave their brokers: steps 1 to 4 of R7.110. */
+final class Relief {
+    /** Fractions of a disk: the limit of a target, the beginning of relief, and the limit in an evacuation. */
+    static final double ROOMY = 0.80;
+
+    static final double FULL = 0.85;
+    static final double BRIM = 0.90;
+
+    /** The bytes count twice, because their gaps cost most to close afterwards. */
+    private static final List<Load> WEIGHED = List.of(Load.BYTES, Load.BYTES, Load.WRITES, Load.REPLICAS);
+
+    private static final Comparator<Part> LARGEST = Comparator.comparingLong(part -> -part.bytes);
+
+    private final Layout layout;
+    private final Timers timers;
+    private final Consumer<String> obstacles;
+    /** The racks that have a broker which does not retire, present or not. */
+    private final Set<String> lasting = new HashSet<>();
+
+    Relief(Layout layout, Timers timers, Consumer<String> obstacles) {
+        this.layout = layout;
+        this.timers = timers;
+        this.obstacles = obstacles;
+        layout.nodes.values().stream()
+                .filter(node -> node.rack != null && !node.retiring)
+                .forEach(node -> lasting.add(node.rack));
+    }
+
+    void evacuate(List<Node> brokers, MoveReason reason) {
+        record Replica(Node node, Part part) {}
+        List<Replica> replicas = new ArrayList<>();
+        brokers.forEach(node -> node.parts.forEach(part -> replicas.add(new Replica(node, part))));
+        replicas.sort(Comparator.comparing(
+                Replica::part,
+                Comparator.<Part>comparingInt(part -> part.state.isr().size()).thenComparing(LARGEST)));
+        Set<String> told = new HashSet<>();
+        for (Replica replica : replicas) {
+            Part part = replica.part();
+            if (layout.isFull()) {
+                return;
+            }
+            if (!move(part, replica.node(), reason)) {
+                hindrance(part, replica.node())
+                        .filter(why -> told.add(replica.node().id + why))
+                        .ifPresent(why -> obstacles.accept(
+                                layout.nameOf(part) + " cannot leave broker " + replica.node().id + ": " + why));
+            }
+        }
+    }
+
+    private Optional<String> hindrance(Part part, Node from) {
+        if (!part.state.hasLeader()) {
+            return Optional.of("it has no leader to copy from; start one of its brokers");
+        } else if (!part.movable) {
+            return part.state.reassigning() && !part.state.placing().moving()
+                    ? Optional.of("a client is reassigning it; await or cancel that")
+                    : Optional.empty();
+        }
+        List<Node> others =
+                layout.targets.stream().filter(to -> part.placeOf(to) < 0).toList();
+        List<Node> allowed =
+                others.stream().filter(to -> racksAllow(part, from, to)).toList();
+        if (others.isEmpty()) {
+            return Optional.of("all other live brokers have a replica of it; add a broker");
+        } else if (allowed.isEmpty()) {
+            return Optional.of("it would be in fewer racks; add a broker to the rack " + from.rack);
+        }
+        return Optional.of(
+                allowed.stream().anyMatch(to -> to.hasRoom(part, BRIM))
+                        ? "its last copy made no progress; check the brokers' logs"
+                        : "it would fill any other disk beyond 90 %; add a broker, or shorten a retention");
+    }
+
+    void relieveDisks() {
+        for (Node node : layout.targets) {
+            if (node.filled() <= ROOMY) {
+                timers.relieved.remove(node.id);
+            } else if (node.filled() > FULL || timers.relieved.contains(node.id)) {
+                timers.relieved.add(node.id);
+                relieve(node);
+            }
+        }
+    }
+
+    private void relieve(Node node) {
+        List<Part> parts = node.parts.stream()
+                .filter(part -> !part.topic.hidden() && part.bytes > 0)
+                .sorted(Comparator.<Part, Boolean>comparing(
+                                part -> part.state.placing().pinned())
+                        .thenComparing(LARGEST))
+                .toList();
+        for (Part part : parts) {
+            if (node.filled() <= ROOMY || layout.isFull()) {
+                return;
+            }
+            move(part, node, MoveReason.DISK);
+        }
+        if (node.filled() > FULL) {
+            obstacles.accept("the disk of broker " + node.id + " stays " + Math.round(100 * node.filled())
+                    + " % full, because no other broker can take enough; add a broker, or shorten a retention");
+        }
+    }
+
+    void spreadOverRacks() {
+        long racks = layout.targets.stream().map(node -> node.rack).distinct().count();
+        List<Part> narrow = layout.parts.stream()
+                .filter(part -> racks > 1 && part.isFree() && racksOf(part) < Math.min(racks, part.replicas.length))
+                .sorted(LARGEST)
+                .toList();
+        Part stuck = null;
+        for (Part part : narrow) {
+            Node from = Stream.of(part.replicas)
+                    .max(Comparator.<Node>comparingInt(node -> part.replicasIn(node.rack))
+                            .thenComparingDouble(node -> -layout.growth(Load.OF_REPLICAS, node, part, -1)))
+                    .orElseThrow();
+            if (layout.isFull()) {
+                return;
+            }
+            stuck = move(part, from, MoveReason.RACKS) ? stuck : part;
+        }
+        if (stuck != null) {
+            obstacles.accept(layout.nameOf(stuck)
+                    + " could be in more racks, but their disks would be filled beyond 80 %; add a broker there");
+        }
+    }
+
+    private static long racksOf(Part part) {
+        double racks = 0;
+        for (Node node : part.replicas) {
+            racks += 1.0 / part.replicasIn(node.rack);
+        }
+        return Math.round(racks);
+    }
+
+    private boolean racksAllow(Part part, Node from, Node to) {
+        return part.keepsSpread(from.rack, to.rack) || !lasting.contains(from.rack);
+    }
+
+    /** Prefers the rack with the fewest other replicas, and then the smallest sum of squares. False if no broker fits. */
+    private boolean move(Part part, Node from, MoveReason reason) {
+        ToIntFunction<Node> neighbours = to -> part.replicasIn(to.rack) - (to.rack.equals(from.rack) ? 1 : 0);
+        Optional<Node> target = !part.movable
+                ? Optional.empty()
+                : layout.targets.stream()
+                        .filter(to -> to.hasRoom(part, reason.evacuates() ? BRIM : ROOMY)
+                                && part.placeOf(to) < 0
+                                && !timers.hasStalled(part, to))
+                        .filter(to ->
+                                reason == MoveReason.RACKS ? part.replicasIn(to.rack) == 0 : racksAllow(part, from, to))
+                        .min(Comparator.comparingInt(neighbours)
+                                .thenComparingDouble(to -> layout.growth(WEIGHED, to, part, 1)));
+        target.ifPresent(to -> layout.plan(new Move(part, from, to, reason)));
+        return target.isPresent();
+    }
+}

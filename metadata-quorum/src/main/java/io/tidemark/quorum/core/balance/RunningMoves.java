@@ -1,0 +1,114 @@
+package io.tidemark.quorum.core.balance;
+
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.Quantities;
+import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.PartitionState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Watches the moves under way: cancels those that cannot end, and frees those that wait for a lost broker (R7.111). */
+public final class RunningMoves {
+    static final long STALLED_MS = 10 * 60_000L;
+    /** A restart of the target takes less, and keeps what it has copied. */
+    static final long TARGET_LOST_MS = 2 * 60_000L;
+
+    private final Layout layout;
+    private final Timers timers;
+    private final long nowMs;
+    private final Predicate<Node> lost;
+    private final Consumer<String> obstacles;
+
+    RunningMoves(Layout layout, Timers timers, long nowMs, Predicate<Node> lost, Consumer<String> obstacles) {
+        this.layout = layout;
+        this.timers = timers;
+        this.nowMs = nowMs;
+        this.lost = lost;
+        this.obstacles = obstacles;
+    }
+
+    /** Returns a copy of the replicas as they were before the balancer's move, if there is one. */
+    public static List<Integer> origin(PartitionState state) {
+        List<Integer> replicas = new ArrayList<>(state.replicas());
+        if (state.placing().moving()) {
+            replicas.removeAll(state.removing());
+            Collections.replaceAll(
+                    replicas, state.adding().get(0), state.removing().get(0));
+        }
+        return replicas;
+    }
+
+    /** True if neither the ISR nor an election can need that replica. */
+    public static boolean isDispensable(PartitionState state, int replica) {
+        return state.hasLeader()
+                && !state.isr().contains(replica)
+                && !state.elr().contains(replica);
+    }
+
+    List<Move> corrections() {
+        Map<PartitionId, Timers.Progress> before = Map.copyOf(timers.progress);
+        timers.progress.clear();
+        timers.stalled.values().removeIf(last -> nowMs - last.sinceMs() > 2 * STALLED_MS);
+        List<Move> corrections = new ArrayList<>();
+        for (Move move : layout.running) {
+            PartitionState state = move.part().state;
+            Timers.Progress last = before.get(state.id());
+            long bytes = move.to().holds(move.part());
+            boolean stands = last != null && last.target() == move.to().id && last.bytes() == bytes;
+            timers.progress.put(state.id(), stands ? last : new Timers.Progress(move.to().id, bytes, nowMs));
+            if (isDispensable(state, move.to().id)) {
+                hopeless(move)
+                        .ifPresent(why -> corrections.add(new Move(
+                                move.part(),
+                                move.from(),
+                                move.to(),
+                                MoveReason.NONE,
+                                "cancels the move to broker " + move.to().id + ", which " + why)));
+            } else {
+                freed(move).ifPresent(corrections::add);
+            }
+        }
+        return corrections;
+    }
+
+    private Optional<String> hopeless(Move move) {
+        Node to = move.to();
+        Timers.Progress progress = timers.progress.get(move.part().state.id());
+        if (to.rack == null || lost.test(to) || timers.absentMs(to, nowMs) >= TARGET_LOST_MS) {
+            return Optional.of("is lost");
+        } else if (to.retiring) {
+            return Optional.of("retires");
+        } else if (to.report != null && to.report.disk().used() > Relief.BRIM) {
+            return Optional.of("has a full disk");
+        } else if (move.reason() == MoveReason.RETIRE && move.from().present && !move.from().retiring) {
+            return Optional.of("need not replace broker " + move.from().id + " any more");
+        } else if (nowMs - progress.sinceMs() >= STALLED_MS) {
+            timers.stalled.put(move.part().state.id(), progress);
+            return Optional.of("has copied nothing for " + Quantities.time(STALLED_MS));
+        }
+        return Optional.empty();
+    }
+
+    /** The copy is done. Returns the move that can end now: this one, or one that replaces a lost replica instead. */
+    private Optional<Move> freed(Move move) {
+        Part part = move.part();
+        if (part.state.isr().contains(move.to().id)) {
+            if (part.state.isr().size() > part.state.minIsr()) {
+                return Optional.of(move);
+            }
+            for (Node other : part.replicas) {
+                if (lost.test(other) && part.keepsSpread(other.rack, move.from().rack)) {
+                    return Optional.of(new Move(part, other, move.to(), MoveReason.REPAIR));
+                }
+            }
+        }
+        obstacles.accept(layout.nameOf(part)
+                + " waits for more replicas in sync before its move ends; start its brokers " + part.state.replicas());
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,80 @@
+package io.tidemark.quorum.core.balance;
+
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.MoveReason;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The planner's memory between passes. A pass changes only its own {@link #copy}. Times are monotonic milliseconds. */
+final class Timers {
+    /** The bytes that the target of a move has, and since when. */
+    record Progress(int target, long bytes, long sinceMs) {}
+
+    final long beganMs;
+    final Map<Integer, Long> absentSince = new HashMap<>();
+    final Map<Integer, Long> returnedAt = new HashMap<>();
+    /** A new epoch shows a restart that fell between two passes. */
+    final Map<Integer, Long> epochs = new HashMap<>();
+    /** Brokers whose disks were too full, and have not come down yet. */
+    final Set<Integer> relieved = new HashSet<>();
+    /** For EVEN and LEADERS: since when a gap is too wide, and whether moves have begun to close it. */
+    final Map<MoveReason, Long> wideSince = new EnumMap<>(MoveReason.class);
+
+    final Set<MoveReason> evening = EnumSet.noneOf(MoveReason.class);
+    /** If there are any, only these new brokers receive replicas: the gaps between the others were no reason to begin. */
+    final Set<Integer> filling = new HashSet<>();
+
+    final Map<PartitionId, Progress> progress = new HashMap<>();
+    /** The last progress of moves that were cancelled for lack of more. */
+    final Map<PartitionId, Progress> stalled = new HashMap<>();
+
+    Timers(long beganMs) {
+        this.beganMs = beganMs;
+    }
+
+    Timers copy() {
+        Timers copy = new Timers(beganMs);
+        copy.absentSince.putAll(absentSince);
+        copy.returnedAt.putAll(returnedAt);
+        copy.epochs.putAll(epochs);
+        copy.relieved.addAll(relieved);
+        copy.wideSince.putAll(wideSince);
+        copy.evening.addAll(evening);
+        copy.progress.putAll(progress);
+        copy.stalled.putAll(stalled);
+        copy.filling.addAll(filling);
+        return copy;
+    }
+
+    /** A broker without replicas is new, whatever it was before. */
+    void seeBrokers(Layout layout, long nowMs) {
+        Stream.of(absentSince, returnedAt, epochs)
+                .forEach(times -> times.keySet().retainAll(layout.nodes.keySet()));
+        for (Node node : layout.nodes.values()) {
+            if (!node.present) {
+                absentSince.putIfAbsent(node.id, nowMs);
+                continue;
+            }
+            long epoch = layout.image.broker(node.id).epoch();
+            Long before = epochs.put(node.id, epoch);
+            if ((absentSince.remove(node.id) != null || before != null && before != epoch) && !node.parts.isEmpty()) {
+                returnedAt.put(node.id, nowMs);
+            }
+        }
+    }
+
+    /** -1 if the broker is present. */
+    long absentMs(Node node, long nowMs) {
+        return node.present ? -1 : nowMs - absentSince.get(node.id);
+    }
+
+    boolean hasStalled(Part part, Node target) {
+        Progress last = stalled.isEmpty() ? null : stalled.get(part.state.id());
+        return last != null && last.target() == target.id;
+    }
+}

@@ -1,0 +1,25 @@
+package io.tidemark.model.metadata;
+
+/**
+ * Who places the replicas of a partition.
+ *
+ * @param pinned true if a client has chosen them (R7.113)
+ * @param move NONE unless the reassignment in progress is the balancer's
+ */
+public record Placing(boolean pinned, MoveReason move) {
+    public static final Placing FREE = new Placing(false, MoveReason.NONE);
+    public static final Placing PINNED = new Placing(true, MoveReason.NONE);
+
+    /** Below {@link MetadataLevel#BALANCER} nothing records a client's choice. */
+    public static Placing byClient(int level) {
+        return level >= MetadataLevel.BALANCER ? PINNED : FREE;
+    }
+
+    public boolean moving() {
+        return move != MoveReason.NONE;
+    }
+
+    public Placing atRest() {
+        return pinned ? PINNED : FREE;
+    }
+}

@@ -1,0 +1,42 @@
+package io.tidemark.node;
+
+import io.tidemark.model.metadata.OwnResource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Reads and changes an {@link OwnResource} with Kafka's admin client. */
+public record OwnAdmin(Admin admin) {
+    /** Returns JSON. */
+    public KafkaFuture<String> describe(String resource) {
+        ConfigResource own = new ConfigResource(ConfigResource.Type.TOPIC, resource);
+        return admin.describeConfigs(List.of(own))
+                .values()
+                .get(own)
+                .thenApply(pieces -> pieces.entries().stream()
+                        .sorted(Comparator.comparing(ConfigEntry::name))
+                        .map(ConfigEntry::value)
+                        .collect(Collectors.joining()));
+    }
+
+    public KafkaFuture<Void> order(String resource, String verb, Object value) {
+        return set(new ConfigResource(ConfigResource.Type.TOPIC, resource), verb, value);
+    }
+
+    public KafkaFuture<Void> setForCluster(String key, Object value) {
+        return set(new ConfigResource(ConfigResource.Type.BROKER, ""), key, value);
+    }
+
+    private KafkaFuture<Void> set(ConfigResource resource, String key, Object value) {
+        return admin.incrementalAlterConfigs(Map.of(
+                        resource,
+                        List.of(new AlterConfigOp(new ConfigEntry(key, value.toString()), AlterConfigOp.OpType.SET))))
+                .all();
+    }
+}
