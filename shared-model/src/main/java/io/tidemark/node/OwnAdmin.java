@@ -1,9 +1,11 @@
 package io.tidemark.node;
 
+import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.OwnResource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -31,6 +33,17 @@ public record OwnAdmin(Admin admin) {
 
     public KafkaFuture<Void> setForCluster(String key, Object value) {
         return set(new ConfigResource(ConfigResource.Type.BROKER, ""), key, value);
+    }
+
+    /**
+     * Makes the deletion of a tool's own topic erase it at once. Ends without an error also if the cluster refuses, as one
+     * without undo does.
+     */
+    public CompletableFuture<Void> forgoUndo(String topic) {
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        set(new ConfigResource(ConfigResource.Type.TOPIC, topic), Deletion.RETENTION, 0)
+                .whenComplete((nothing, refusal) -> answered.complete(null));
+        return answered;
     }
 
     private KafkaFuture<Void> set(ConfigResource resource, String key, Object value) {

@@ -6,6 +6,7 @@ import io.tidemark.drill.PartitionView;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import io.tidemark.node.ClientSettings;
+import io.tidemark.node.OwnAdmin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -188,6 +189,12 @@ final class Admins implements AutoCloseable {
                 return false;
             }
         });
+    }
+
+    /** Deletes the topics so that they take no room afterwards. */
+    void erase(Collection<String> topics) {
+        topics.forEach(topic -> new OwnAdmin(admin).forgoUndo(topic).join());
+        delete(topics);
     }
 
     /** Deletes the topics; a missing one counts as deleted. */

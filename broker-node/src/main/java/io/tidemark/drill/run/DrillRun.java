@@ -147,7 +147,7 @@ final class DrillRun {
             load.stopReading();
         } finally {
             try {
-                admins.delete(made);
+                admins.erase(made);
             } finally {
                 admins.deleteGroups(load.groups());
             }

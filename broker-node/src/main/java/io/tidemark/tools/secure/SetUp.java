@@ -1,6 +1,7 @@
 package io.tidemark.tools.secure;
 
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.node.OwnAdmin;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -102,6 +103,7 @@ final class SetUp {
     }
 
     private void deleteTopic() {
+        new OwnAdmin(admin).forgoUndo(TOPIC).join();
         try {
             Requests.answer(admin.deleteTopics(List.of(TOPIC)).all());
         } catch (KafkaException e) {
