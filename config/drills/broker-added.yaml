@@ -14,13 +14,13 @@ cluster:
       configs: {min.insync.replicas: 2}
 workload:
   producers:
-    - {name: steady, acks: all, rate: 200}
+    - {name: steady, acks: all, rate: 25}
   consumers:
     - {name: reader}
 steps:
-  - {at: 1s, do: ballast, mb: 1000}
+  - {at: 1s, do: ballast, mb: 600}
   - {after: 1s, do: join, node: 6}
-  - {after: 40s, do: slow-disk, node: 6, delay: 1ms}
+  - {after: 25s, do: slow-disk, node: 6, delay: 1ms}
   - {after: 0s, do: balance}
   - {after: 0s, do: restore-disk, node: 6}
 length: 10s

@@ -62,12 +62,7 @@ public final class FollowingPartition {
 
     /** R4.23: the quota that limits the fetches of this partition, null if none does. */
     public ReplicationQuota quota() {
-        if (partition.replica() != null
-                && partition.replica().fetchMayWait()
-                && partition
-                        .replica()
-                        .state()
-                        .isMovingTo(partition.replicaSettings().self())) {
+        if (partition.replica() != null && partition.replica().fetchIsPaced()) {
             return partition.loop().ports().quotas().movesIn();
         }
         return partition.replica() != null

@@ -244,7 +244,7 @@ final class Read extends Work {
     private ReplicationQuota quotaFor(ReadVerdict.Allowed allowed) {
         if (allowed.mayWait()
                 && fetch instanceof Fetch.OfFollower follower
-                && partition.replica().state().isMovingTo(follower.replicaId())) {
+                && partition.replica().paces(follower.replicaId(), offset)) {
             return partition.loop().ports().quotas().movesOut();
         }
         return allowed.mayWait()

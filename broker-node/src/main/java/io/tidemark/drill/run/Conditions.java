@@ -125,13 +125,14 @@ final class Conditions {
      * Waits until every broker by itself reports that all replicas are in sync, and all brokers report the same
      * leaders.
      */
-    void awaitAgreedFullIsr(int seconds) {
-        Waiting.until("all brokers to report that all replicas are in sync", seconds, () -> isFull() && isAgreed());
+    void awaitAgreedFullIsr(String brokers, int seconds) {
+        Waiting.until(
+                "all brokers to report that all replicas are in sync", seconds, () -> isFull() && isAgreed(brokers));
     }
 
-    private boolean isAgreed() {
+    private boolean isAgreed(String brokers) {
         try {
-            return EachBroker.tellsFullIsr(bootstrap, topics());
+            return EachBroker.tellsFullIsr(brokers, topics());
         } catch (DrillException e) {
             return false;
         }

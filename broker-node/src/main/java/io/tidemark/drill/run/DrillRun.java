@@ -70,7 +70,7 @@ final class DrillRun {
                 Sampler sampler = new Sampler(cluster.bootstrap(), partitions)) {
             admins.awaitBrokers(cluster.brokers().size());
             version = cluster.version();
-            new Tending(cluster, admins).prepare(drill.steps());
+            String present = new Tending(cluster, admins).prepare(drill.steps());
             Load load = new Load(
                     cluster.bootstrap(), partitions, drill.workload(), "drill-" + drill.name() + "-" + startMs);
             Conditions conditions = new Conditions(cluster.bootstrap(), admins, load, partitions);
@@ -96,7 +96,7 @@ final class DrillRun {
                 journal.tell("creating topic " + topic.name() + " on the brokers " + topic.assignment());
                 admins.create(topic, cluster.isOwn(), made);
             }
-            conditions.awaitAgreedFullIsr(SETTLE_S);
+            conditions.awaitAgreedFullIsr(present, SETTLE_S);
             // Before the rehearsal, because a transactional id has no coordinator until it is used.
             load.processors().start();
             if (guard != StopGuard.NONE) {
@@ -190,7 +190,7 @@ final class DrillRun {
         boolean healed = attempt("healing", injector::heal);
         journal.tell("waiting until all replicas are in sync and every partition acknowledges");
         attempt("settling", () -> {
-            conditions.awaitAgreedFullIsr(SETTLE_S);
+            conditions.awaitAgreedFullIsr(cluster.bootstrap(), SETTLE_S);
             Waiting.until("acks of every partition", SETTLE_S, conditions.acks());
         });
         endMs = System.currentTimeMillis();

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -28,17 +29,25 @@ record Tending(DrillCluster cluster, Admins admins) {
     private static final int BALLAST_PARTITIONS = 30;
     private static final int RECORD_BYTES = 10_000;
 
-    /** Takes the brokers that join later out of the new cluster. */
-    void prepare(List<Step> steps) {
-        steps.stream()
+    /** Takes the brokers that join later out of the new cluster. Returns the addresses of the others. */
+    String prepare(List<Step> steps) {
+        Set<String> joining = steps.stream()
                 .filter(step -> step.action() == Action.JOIN)
                 .flatMap(step -> step.nodeWords().stream())
-                .map(Integer::valueOf)
-                .forEach(id -> {
-                    cluster.signal(Set.of(id), "TERM");
-                    cluster.awaitGone(Set.of(id));
-                    admins.ask(admin -> admin.unregisterBroker(id).all());
-                });
+                .collect(Collectors.toSet());
+        if (joining.isEmpty()) {
+            return cluster.bootstrap();
+        }
+        for (String word : joining) {
+            int id = Integer.parseInt(word);
+            cluster.signal(Set.of(id), "TERM");
+            cluster.awaitGone(Set.of(id));
+            admins.ask(admin -> admin.unregisterBroker(id).all());
+        }
+        return admins.ask(admin -> admin.describeCluster().nodes()).stream()
+                .filter(node -> !joining.contains(node.idString()))
+                .map(node -> node.host() + ":" + node.port())
+                .collect(Collectors.joining(","));
     }
 
     void ballast(long megabytes) {

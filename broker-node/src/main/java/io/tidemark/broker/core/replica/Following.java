@@ -425,4 +425,9 @@ final class Following {
             delayedUntilMs = nowMs + settings.fetchRetryMs();
         }
     }
+
+    /** True if the log ends at the last high watermark that the leader has told, or above it. */
+    boolean hasReachedLeader() {
+        return toldMark >= 0 && log.end() >= toldMark;
+    }
 }

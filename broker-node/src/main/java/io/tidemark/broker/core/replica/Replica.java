@@ -375,6 +375,19 @@ public final class Replica {
         return following != null && !state.isr().contains(settings.self());
     }
 
+    /**
+     * R7.112: true if the balancer moves the partition here, and this replica ends below the leader's high watermark. From
+     * there on producers may wait for it, also before it is in the ISR.
+     */
+    public boolean fetchIsPaced() {
+        return fetchMayWait() && state.isMovingTo(settings.self()) && !following.hasReachedLeader();
+    }
+
+    /** R7.112: like {@link #fetchIsPaced}, as the leader sees it. */
+    public boolean paces(int follower, long offset) {
+        return state.isMovingTo(follower) && offset < log.highWatermark();
+    }
+
     /** When a delayed fetch becomes due, {@link Long#MAX_VALUE} if none is delayed. */
     public long fetchDeadlineMs(MonoTime now) {
         return following == null ? Long.MAX_VALUE : following.nextDeadlineMs(now.ms());

@@ -242,7 +242,10 @@ final class LeaderFetch {
                                 .setFetchOffset(position.offset())
                                 .setLastFetchedEpoch(position.lastFetchedEpoch())
                                 .setLogStartOffset(position.logStart())
-                                .setPartitionMaxBytes(settings.partitionMaxBytes()),
+                                .setPartitionMaxBytes(
+                                        quota == null
+                                                ? settings.partitionMaxBytes()
+                                                : quota.portion(settings.partitionMaxBytes())),
                         position.settledTo()));
     }
 

@@ -18,6 +18,8 @@ public final class ReplicationQuota {
 
     private static final double LONGEST_DEBT_NANOS = 3_600e9;
 
+    private static final int PORTIONS_PER_SECOND = 100;
+
     private volatile long bytesPerSecond = UNLIMITED;
     /**
      * The time at which everything transferred so far is paid off, monotonic nanoseconds. Transfers are allowed from
@@ -52,6 +54,13 @@ public final class ReplicationQuota {
     /** True if another transfer may start now; {@code nowMs} is monotonic. */
     public boolean open(long nowMs) {
         return bytesPerSecond == UNLIMITED || bytesPerSecond > 0 && paidUntil.get() <= nowMs * NANOS_PER_MS;
+    }
+
+    /** How much one partition should ask for, so that those which ask at the same time cause no long burst. */
+    public int portion(int mostBytes) {
+        return savedNanos == NANOS_PER_SECOND
+                ? mostBytes
+                : (int) Math.min(mostBytes, Math.max(1, bytesPerSecond / PORTIONS_PER_SECOND));
     }
 
     /** When to try again after a refusal: after {@code nowMs}, and soon enough to notice a changed rate. */

@@ -6,7 +6,10 @@ import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +73,37 @@ class ReplicaRolesTest {
                 .isTrue();
         world.fetch(2);
         assertThat(leader.markBehindEpochStart()).as("R3.22: 10 against 10").isFalse();
+    }
+
+    @Test
+    void moveIsNotPacedOnceProducersMayWaitForIt() {
+        World world =
+                new World(2, 1, 2, 3).with(1, "0..9@0", 5).with(2, "0..9@0", 5).with(3, "0..2@0", 3);
+        world.publish(world.state(1, 4, 1, List.of(1, 2))
+                .with(new MetadataRecord.PartitionChanged(
+                        World.PARTITION,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        List.of(3),
+                        List.of(2),
+                        null,
+                        null,
+                        false,
+                        new Placing(false, MoveReason.RETIRE))));
+        Replica leader = world.at(1).replica;
+        assertThat(world.at(3).replica.fetchIsPaced()).isTrue();
+        assertThat(leader.paces(3, 3)).isTrue();
+        assertThat(leader.paces(2, 3)).isFalse();
+
+        world.fetch(3);
+
+        assertThat(world.at(3).replica.fetchMayWait()).as("outside the ISR").isTrue();
+        assertThat(world.at(3).replica.fetchIsPaced()).isFalse();
+        assertThat(leader.paces(3, leader.highWatermark())).isFalse();
     }
 
     @Test
