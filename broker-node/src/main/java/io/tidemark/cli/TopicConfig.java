@@ -1,9 +1,12 @@
 package io.tidemark.cli;
 
+import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.Protection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -19,6 +22,9 @@ import picocli.CommandLine.Parameters;
         description = "Shows the settings of a topic, or changes them.",
         footer = "%nExample: tidemark topic config orders retention.ms=86400000 --unset segment.ms")
 final class TopicConfig extends ClientCommand {
+    /** Tidemark's own keys, which a broker describes only once they are set. */
+    private static final Set<String> UNLISTED = Set.of(Protection.KEY, Deletion.RETENTION, "unclean.recovery.strategy");
+
     @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic's name")
     private String name;
 
@@ -58,11 +64,12 @@ final class TopicConfig extends ClientCommand {
         Table table = new Table("key", "before", "after");
         List<AlterConfigOp> edits = new ArrayList<>();
         changes.forEach((key, value) -> {
-            if (before.get(key) == null) {
+            ConfigEntry old = before.get(key);
+            if (old == null && !UNLISTED.contains(key)) {
                 throw new Failure("topics have no setting " + key + "; 'topic config " + name + "' shows all");
             }
             edits.add(new AlterConfigOp(new ConfigEntry(key, value), value == null ? OpType.DELETE : OpType.SET));
-            table.row(key, before.get(key).value(), value);
+            table.row(key, old == null ? null : old.value(), value);
         });
         cluster.await(cluster.admin
                 .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), edits))

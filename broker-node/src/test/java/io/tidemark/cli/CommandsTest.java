@@ -355,6 +355,15 @@ class CommandsTest {
     }
 
     @Test
+    void keysThatKafkaLacksCanBeSetForTheFirstTime() {
+        cluster.createTopic("guarded");
+        assertThat(run(1, "topic config guarded deletion.protect=true").err).contains("no setting");
+        run(0, "topic config guarded undo.retention.ms=60000 --unset unclean.recovery.strategy");
+        run(0, "topic config guarded deletion.protection=true");
+        assertThat(run(1, "topic delete -y guarded").err).contains("deletion.protection");
+    }
+
+    @Test
     void balancerTakesOrdersAndRefusesAnImpossibleRetirement() throws IOException {
         cluster.createTopic("balanced");
         assertThat(run(0, "balance pause 4h").out).contains("paused for another 3 h 59 min");
