@@ -152,6 +152,15 @@ abstract class ClusterScriptCases {
         return files;
     }
 
+    @Test
+    void deadBrokerIsRetired() throws Exception {
+        answer("retire", "");
+        String command = ROOT + "/scripts/tidemark retire 1 --wait --inventory " + inventory + " --data " + data;
+        Result result = ScriptsTest.run(List.of(command.split(" ")), environment);
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(inventory).content().contains("# retired: 1 broker");
+    }
+
     private static final String DRY = "brokers|nodes|copy-log 1 orders 0 copies|"
             + "deploy|deploy --start|format --ignore-formatted|format --from-image FOLDER/image"
             + "|up|down|status|status --json|health|health --json|wait-healthy --timeout 5|why t 0|start 1|start 105"
