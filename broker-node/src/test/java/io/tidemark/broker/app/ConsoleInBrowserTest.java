@@ -164,7 +164,7 @@ class ConsoleInBrowserTest {
         assertThat(browser.errors()).isEmpty();
     }
 
-    private void changesATopic() {
+    private void changesATopic() throws Exception {
         browser.open("topics")
                 .click("Create topic")
                 .type("name", "a b\n")
@@ -191,6 +191,8 @@ class ConsoleInBrowserTest {
         assertThat(cluster.brokers.image().topic("notes")).isNull();
         browser.shows("Deleted topics").click("Restore").type("name", "notes\n").shows("restored the topic notes");
         browser.click("Delete").type("confirm", "notes\n").shows("deleted the topic notes");
+        cluster.topic("notes", 1);
+        browser.shows("Replace").click("Restore").shows("--as=notes-restored").click("Cancel");
     }
 
     private void textsStayText() throws Exception {

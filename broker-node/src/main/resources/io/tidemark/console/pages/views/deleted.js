@@ -6,13 +6,18 @@ import { go, route } from "../parts/route.js";
 import { Table } from "../parts/table.js";
 import { count, duration, number, time } from "../parts/words.js";
 
+const LONGEST_NAME = 249;
+const SUFFIX = "-restored";
+
 function Restore({ topic, replace }) {
   async function act({ name = topic.name, confirm }) {
     const { message } = await change("POST", ["deleted", topic.id, "restore"], { name: name.trim(), confirm });
     go(["topics", name.trim()]);
     return message;
   }
-  const command = h(Command, { text: `topic restore ${topic.id}${replace ? " --replace" : ""}` });
+  const otherName = topic.name.slice(0, LONGEST_NAME - SUFFIX.length) + SUFFIX;
+  const option = replace ? " --replace" : topic.nameTaken ? ` --as=${otherName}` : "";
+  const command = h(Command, { text: `topic restore ${topic.id}${option}` });
   return replace
     ? h(
         Action,
@@ -28,7 +33,7 @@ function Restore({ topic, replace }) {
           label: "Name",
           name: "name",
           required: true,
-          defaultValue: topic.nameTaken ? `${topic.name}-restored` : topic.name,
+          defaultValue: topic.nameTaken ? otherName : topic.name,
           hint: topic.nameTaken && "Another topic has its old name.",
         }),
         command,
