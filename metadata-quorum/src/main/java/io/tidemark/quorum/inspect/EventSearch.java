@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  */
 public record EventSearch(Sight sight, String topic, int partition) {
     /** A partition in the reason of an entry, under its topic's name. */
-    private static final Pattern PARTITION = Pattern.compile("(?<![\\w.-])([\\w.-]{1,249})-\\d+(?![\\w-])");
+    private static final Pattern PARTITION = Pattern.compile("(?<![\\w.-])~?([\\w.-]{1,249})-\\d+(?![\\w-])");
 
     /** @param next the index at which the search would go on; null at the end of the history */
     public record Found(List<HistoryEvent> events, Long next) {}
@@ -75,15 +75,16 @@ public record EventSearch(Sight sight, String topic, int partition) {
                         event.timeMs(),
                         event.kind(),
                         event.tone(),
-                        withoutHidden(event.cause(), step.before()),
+                        withoutHidden(event.cause(), step.before(), names),
                         event.partitions(),
                         event.changes()));
     }
 
-    private String withoutHidden(String cause, ClusterImage image) {
+    private String withoutHidden(String cause, ClusterImage image, TopicNames names) {
         return PARTITION
                 .matcher(cause)
-                .replaceAll(found -> image.topic(found.group(1)) == null || sight.topic(found.group(1))
+                .replaceAll(found -> image.topic(found.group(1)) == null && !names.contains(found.group(1))
+                                || sight.topic(found.group(1))
                         ? found.group()
                         : "another partition");
     }

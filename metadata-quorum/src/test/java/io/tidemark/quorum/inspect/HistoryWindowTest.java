@@ -2,10 +2,12 @@ package io.tidemark.quorum.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.TopicId;
 import io.tidemark.model.fuzz.TestSeed;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumReply;
@@ -22,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +97,32 @@ class HistoryWindowTest {
                         new QuorumReply.Refused(ErrorCode.NONE, "")));
             case 70 -> log.committed();
             default -> log.alterIsr("salaries", 0, i % 2 == 0 ? List.of(1, 2) : List.of(1, 2, 3), "lag");
+        }
+    }
+
+    @Test
+    void causeNamesADeletedTopicOnlyToThoseWhoMaySeeIt() throws IOException {
+        try (FixtureLog log = new FixtureLog(directory)) {
+            log.bootstrap();
+            log.start(1);
+            log.createTopic("salaries", List.of(List.of(1)));
+            TopicId id = log.image().topic("salaries").id();
+            log.append(new MetadataEntry(
+                    log.image().tip(),
+                    FixtureLog.NOON,
+                    new MetadataEntry.Cause("DeleteTopics", -1, -1, "", ""),
+                    List.of(new MetadataRecord.TopicHidden(id, 0, "", 1)),
+                    new QuorumReply.Done()));
+            log.fence("trouble with " + HiddenName.of(id) + "-0", 1);
+            log.committed();
+        }
+        try (DirectorySource source = new DirectorySource(directory, finding -> {})) {
+            for (String seen : List.of("orders", "salaries")) {
+                String events = new EventSearch(new Only(seen), null, -1)
+                        .from(new HistoryWindow(source, BYTES), 0, true, 99, () -> true)
+                        .toString();
+                assertThat(events).contains(seen.equals("salaries") ? "with ~salaries-0" : "with another partition");
+            }
         }
     }
 
