@@ -238,7 +238,7 @@ final class ConfigChanges {
         return wrong == null ? null : invalid(wrong);
     }
 
-    private static Problem brokerProblem(
+    private Problem brokerProblem(
             ConfigResource resource, Map<String, String> before, Map<String, String> after, Set<String> keys) {
         for (String key : new TreeSet<>(keys)) {
             // Deleting a key that is not set changes nothing and is always accepted: tools do that to clean up.
@@ -259,7 +259,7 @@ final class ConfigChanges {
     }
 
     /** @param value null if the key is deleted */
-    private static String brokerKeyProblem(ConfigResource resource, String key, String value) {
+    private String brokerKeyProblem(ConfigResource resource, String key, String value) {
         if (BrokerKeys.contains(key)) {
             return value == null || BrokerKeys.legal(key, value) ? null : invalidValue(key, value);
         }
@@ -275,7 +275,10 @@ final class ConfigChanges {
         if (value == null) {
             return null;
         }
-        return TopicConfigRules.valueProblem(topicKey, value) == null ? null : invalidValue(key, value);
+        if (TopicConfigRules.valueProblem(topicKey, value) != null) {
+            return invalidValue(key, value);
+        }
+        return key.equals(Deletion.RETENTION) && !value.equals("0") ? MetadataLevel.undoProblem(image.level()) : null;
     }
 
     private static String invalidValue(String key, String value) {
