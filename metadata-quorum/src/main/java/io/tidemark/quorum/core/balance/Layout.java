@@ -8,8 +8,10 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -33,6 +35,9 @@ final class Layout {
     /** The replicas of each topic on a broker; counted on first use. */
     private final Map<Node, Map<TopicId, Integer>> topics = new HashMap<>();
 
+    /** The racks that have a broker which does not retire, present or not. */
+    private final Set<String> lasting = new HashSet<>();
+
     Layout(ClusterImage image, Loads loads, MonoTime now) {
         this.image = image;
         Function<Integer, Node> create = id -> new Node(id, image, loads.of(image.broker(id), now));
@@ -42,6 +47,9 @@ final class Layout {
                 add(new Part(topic, state, loads), create);
             }
         }
+        nodes.values().stream()
+                .filter(node -> node.rack != null && !node.retiring)
+                .forEach(node -> lasting.add(node.rack));
         targets = nodes.values().stream()
                 .filter(node -> node.present && !node.retiring)
                 .toList();
@@ -104,6 +112,10 @@ final class Layout {
         part.replicas[0].count(Load.OF_LEADERS, part, 1);
         part.movable = false;
         planned.add(move);
+    }
+
+    boolean racksAllow(Part part, Node from, Node to) {
+        return part.keepsSpread(from.rack, to.rack) || !lasting.contains(from.rack);
     }
 
     boolean isFull() {

@@ -88,9 +88,11 @@ final class Planner {
                 .toList();
         long all = absent.size()
                 + layout.nodes.values().stream().filter(node -> node.present).count();
-        if (3L * absent.size() > all) {
+        // An operator has unregistered the others, so the network is not why they are absent.
+        long unexplained = absent.stream().filter(node -> node.rack != null).count();
+        if (3 * unexplained > all) {
             obstacles.add(
-                    absent.size() + " of " + all
+                    unexplained + " of " + all
                             + " brokers are absent, so none is replaced: the network is the likelier cause. Start them, or retire those that are gone for good");
             return List.of();
         }

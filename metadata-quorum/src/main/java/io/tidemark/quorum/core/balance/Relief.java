@@ -27,22 +27,25 @@ final class Relief {
     private final Layout layout;
     private final Timers timers;
     private final Consumer<String> obstacles;
-    /** The racks that have a broker which does not retire, present or not. */
-    private final Set<String> lasting = new HashSet<>();
 
     Relief(Layout layout, Timers timers, Consumer<String> obstacles) {
         this.layout = layout;
         this.timers = timers;
         this.obstacles = obstacles;
-        layout.nodes.values().stream()
-                .filter(node -> node.rack != null && !node.retiring)
-                .forEach(node -> lasting.add(node.rack));
     }
 
     void evacuate(List<Node> brokers, MoveReason reason) {
         record Replica(Node node, Part part) {}
         List<Replica> replicas = new ArrayList<>();
         brokers.forEach(node -> node.parts.forEach(part -> replicas.add(new Replica(node, part))));
+        // A client's reassignment counts as finished, but may never end.
+        for (Part part : layout.parts) {
+            if (part.state.reassigning() && !part.state.placing().moving()) {
+                brokers.stream()
+                        .filter(node -> part.state.removing().contains(node.id))
+                        .forEach(node -> replicas.add(new Replica(node, part)));
+            }
+        }
         replicas.sort(Comparator.comparing(
                 Replica::part,
                 Comparator.<Part>comparingInt(part -> part.state.isr().size()).thenComparing(LARGEST)));
@@ -63,16 +66,18 @@ final class Relief {
 
     private Optional<String> hindrance(Part part, Node from) {
         if (!part.state.hasLeader()) {
-            return Optional.of("it has no leader to copy from; start one of its brokers");
+            return Optional.of("it has no leader to copy from; start one of its brokers"
+                    + (part.topic.hidden() ? ", or purge the topic" : ""));
         } else if (!part.movable) {
             return part.state.reassigning() && !part.state.placing().moving()
-                    ? Optional.of("a client is reassigning it; await or cancel that")
+                    ? Optional.of("a client is reassigning it; "
+                            + (part.topic.hidden() ? "await that, or purge the topic" : "await or cancel that"))
                     : Optional.empty();
         }
         List<Node> others =
                 layout.targets.stream().filter(to -> part.placeOf(to) < 0).toList();
         List<Node> allowed =
-                others.stream().filter(to -> racksAllow(part, from, to)).toList();
+                others.stream().filter(to -> layout.racksAllow(part, from, to)).toList();
         if (others.isEmpty()) {
             return Optional.of("all other live brokers have a replica of it; add a broker");
         } else if (allowed.isEmpty()) {
@@ -145,10 +150,6 @@ final class Relief {
         return Math.round(racks);
     }
 
-    private boolean racksAllow(Part part, Node from, Node to) {
-        return part.keepsSpread(from.rack, to.rack) || !lasting.contains(from.rack);
-    }
-
     /** Prefers the rack with the fewest other replicas, and then the smallest sum of squares. False if no broker fits. */
     private boolean move(Part part, Node from, MoveReason reason) {
         ToIntFunction<Node> neighbours = to -> part.replicasIn(to.rack) - (to.rack.equals(from.rack) ? 1 : 0);
@@ -158,8 +159,9 @@ final class Relief {
                         .filter(to -> to.hasRoom(part, reason.evacuates() ? BRIM : ROOMY)
                                 && part.placeOf(to) < 0
                                 && !timers.hasStalled(part, to))
-                        .filter(to ->
-                                reason == MoveReason.RACKS ? part.replicasIn(to.rack) == 0 : racksAllow(part, from, to))
+                        .filter(to -> reason == MoveReason.RACKS
+                                ? part.replicasIn(to.rack) == 0
+                                : layout.racksAllow(part, from, to))
                         .min(Comparator.comparingInt(neighbours)
                                 .thenComparingDouble(to -> layout.growth(WEIGHED, to, part, 1)));
         target.ifPresent(to -> layout.plan(new Move(part, from, to, reason)));

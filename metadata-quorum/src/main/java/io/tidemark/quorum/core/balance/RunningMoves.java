@@ -102,8 +102,10 @@ public final class RunningMoves {
                 return Optional.of(move);
             }
             for (Node other : part.replicas) {
-                if (lost.test(other) && part.keepsSpread(other.rack, move.from().rack)) {
-                    return Optional.of(new Move(part, other, move.to(), MoveReason.REPAIR));
+                boolean retires = other.retiring && !other.present;
+                if ((retires || lost.test(other)) && layout.racksAllow(part, other, move.from())) {
+                    return Optional.of(
+                            new Move(part, other, move.to(), retires ? MoveReason.RETIRE : MoveReason.REPAIR));
                 }
             }
         }

@@ -226,6 +226,60 @@ class BalancerTest {
         assertThat(first().isr()).hasSize(3).doesNotContain(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"aaaa, advise, true", "abaa, on, true", "aaaa, on, false"})
+    void moveDoesNotWaitForAnAbsentBrokerThatRetiresOrIsUnregistered(String racks, String mode, boolean retires) {
+        c.set("balance.mode", mode);
+        brokers(racks);
+        c.topic("t", 1, GIB, 1, 2);
+        retire(1);
+        c.minutes(1);
+        c.lose(2);
+        c.run(retires ? new QuorumCommand.RetireBroker(2, true, "") : new QuorumCommand.UnregisterBroker(2, ""));
+        c.minutes(30);
+        assertThat(first().replicas()).containsExactlyInAnyOrder(3, 4);
+    }
+
+    @Test
+    void unregisteredBrokersAreReplacedHoweverManyTheyAre() {
+        brokers("aaaaa");
+        c.topic("t", 1, GIB, 1, 2, 3);
+        for (int id : List.of(1, 2)) {
+            c.lose(id);
+            c.run(new QuorumCommand.UnregisterBroker(id, ""));
+        }
+        c.minutes(30);
+        assertThat(first().replicas()).containsExactlyInAnyOrder(3, 4, 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deletedTopicThatHoldsUpARetirementNamesTheWayOut(boolean reassigned) {
+        brokers("aaaa");
+        c.topic("t", 1, GIB, 1);
+        c.lose(reassigned ? 2 : 1);
+        if (reassigned) {
+            c.run(new QuorumCommand.AlterReassignments(
+                    List.of(new QuorumCommand.Reassignment(first().id(), List.of(2))), false, ""));
+        }
+        delete("t");
+        retire(1);
+        c.minutes(1);
+        assertObstacle("purge the topic");
+    }
+
+    @Test
+    void retirementNamesTheReassignmentThatItWaitsFor() {
+        brokers("aaaa");
+        c.topic("t", 1, GIB, 1);
+        c.stuck.add(2);
+        c.run(new QuorumCommand.AlterReassignments(
+                List.of(new QuorumCommand.Reassignment(first().id(), List.of(2))), false, ""));
+        retire(1);
+        c.minutes(1);
+        assertObstacle("t-0 cannot leave broker 1: a client is reassigning it");
+    }
+
     @Test
     void clientTakesAMoveOverAndAStaleMoveIsDropped() {
         brokers("aaaaa");

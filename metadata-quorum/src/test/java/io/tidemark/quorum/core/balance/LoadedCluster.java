@@ -113,7 +113,11 @@ final class LoadedCluster {
     }
 
     long racks(List<Integer> brokers) {
-        return brokers.stream().map(id -> image.broker(id).rack()).distinct().count();
+        return brokers.stream()
+                .filter(id -> image.broker(id) != null)
+                .map(id -> image.broker(id).rack())
+                .distinct()
+                .count();
     }
 
     int add(String rack, long disk) {
@@ -240,7 +244,9 @@ final class LoadedCluster {
     void step(long ms) {
         nowMs += ms;
         copy(ms);
-        disks.keySet().stream().filter(id -> image.broker(id).active()).forEach(this::sendLoads);
+        disks.keySet().stream()
+                .filter(id -> image.broker(id) != null && image.broker(id).active())
+                .forEach(this::sendLoads);
         balancer.due(image, new MonoTime(nowMs), new WallTime(nowMs)).forEach(this::run);
     }
 
