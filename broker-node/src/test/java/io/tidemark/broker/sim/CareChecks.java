@@ -54,6 +54,14 @@ final class CareChecks {
                 !(ends && chosen) || state.replicas().containsAll(old.isr()) || !state.underMinIsr(),
                 "the min ISR holds",
                 state);
+        // Only the balancer, an unregistration or a doubt about its log takes the seat of the leaving replica.
+        require(
+                !(ends && kind.equals("FenceBrokers"))
+                        || !state.underMinIsr()
+                        || state.replicas().containsAll(old.isr())
+                                && state.replicas().containsAll(old.elr()),
+                "a fenced source keeps its seat",
+                state);
         if (ends) {
             seen.add(
                     state.replicas().containsAll(old.adding())

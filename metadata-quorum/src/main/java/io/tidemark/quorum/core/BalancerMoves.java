@@ -37,6 +37,7 @@ final class BalancerMoves {
                                         state, PartitionMoves.acceptable(image, context.outOfService(), state)),
                                 state,
                                 move)
+                        .sourceGone(!PartitionMoves.active(image, move.from()))
                         .build()
                         .ifPresent(records::add);
             }
@@ -66,7 +67,7 @@ final class BalancerMoves {
                 : (underWay || !state.reassigning() && !state.replicas().contains(move.to()));
         return wanted
                 && possible
-                && !image.retiring().contains(move.to())
+                && (underWay || !image.retiring().contains(move.to()))
                 && BalanceSettings.of(image).starts(move.reason(), context.now());
     }
 

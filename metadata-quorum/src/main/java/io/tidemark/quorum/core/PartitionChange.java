@@ -35,6 +35,7 @@ final class PartitionChange {
     private boolean namingLeader;
     private boolean longerLog;
     private Placing placing;
+    private boolean sourceGone;
 
     /** Replicas in order of preference, and which of them a reassignment is adding and removing. */
     record Assignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
@@ -120,6 +121,12 @@ final class PartitionChange {
         return this;
     }
 
+    /** The balancer has given up on the replica that its move removes, so its seat does not hold the move up. */
+    PartitionChange sourceGone(boolean value) {
+        sourceGone = value;
+        return this;
+    }
+
     PartitionChange recovering(boolean value) {
         recovering = value;
         return this;
@@ -184,11 +191,14 @@ final class PartitionChange {
         return always || namesAField(change) ? Optional.of(change) : Optional.empty();
     }
 
-    /** R7.111: a move of the balancer takes no replica out of an ISR that would then be below its min. */
+    /** R7.111: a move of the balancer drops no member of the ISR or the ELR if the ISR would then be below its min. */
     private boolean waitsForMinIsr(List<Integer> isr) {
-        return placing.moving()
-                && isr.containsAll(target.removing())
-                && without(isr, target.removing()).size() < minIsr;
+        if (!placing.moving() || without(isr, target.removing()).size() >= minIsr) {
+            return false;
+        }
+        return isr.containsAll(target.removing())
+                || !sourceGone
+                        && seats.beside(isr, target.replicas(), minIsr).elr().containsAll(target.removing());
     }
 
     /**

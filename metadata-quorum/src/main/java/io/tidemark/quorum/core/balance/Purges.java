@@ -59,11 +59,12 @@ final class Purges {
                 .mapToLong(state -> report.bytes().getOrDefault(state.id(), 0L))
                 .sum();
         QuorumQuery.DiskLoad disk = report.disk();
-        // The report may be older than the last purge.
-        long freed = report.bytes().entrySet().stream()
-                .filter(log -> image.partition(log.getKey()) == null)
-                .mapToLong(Map.Entry::getValue)
-                .sum();
+        // The report may be older than the last purge, or than the removal of its files.
+        long freed = report.erasing().bytes()
+                + report.bytes().entrySet().stream()
+                        .filter(log -> image.partition(log.getKey()) == null)
+                        .mapToLong(Map.Entry::getValue)
+                        .sum();
         boolean worthIt =
                 disk.lacksReserve() || hidden.stream().mapToLong(bytes).sum() >= disk.capacity() / 100;
         return purge(

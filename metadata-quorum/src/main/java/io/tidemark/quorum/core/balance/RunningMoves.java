@@ -2,6 +2,7 @@ package io.tidemark.quorum.core.balance;
 
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Quantities;
+import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ public final class RunningMoves {
     static final long STALLED_MS = 10 * 60_000L;
     /** A restart of the target takes less, and keeps what it has copied. */
     static final long TARGET_LOST_MS = 2 * 60_000L;
+    /** The longest wait for an absent member of the ELR, so that a retirement ends even if repairs are put off. */
+    static final long SEAT_KEPT_MS = 15 * 60_000L;
 
     private final Layout layout;
     private final Timers timers;
@@ -103,14 +106,33 @@ public final class RunningMoves {
             }
             for (Node other : part.replicas) {
                 boolean retires = other.retiring && !other.present;
-                if ((retires || lost.test(other)) && layout.racksAllow(part, other, move.from())) {
+                if ((retires || lost.test(other)) && !keepsSeat(part, other) && racksCanBeKept(move, other)) {
                     return Optional.of(
                             new Move(part, other, move.to(), retires ? MoveReason.RETIRE : MoveReason.REPAIR));
                 }
+            }
+            if (part.state.elr().contains(move.from().id) && !keepsSeat(part, move.from())) {
+                return Optional.of(move);
             }
         }
         obstacles.accept(layout.nameOf(part)
                 + " waits for more replicas in sync before its move ends; start its brokers " + part.state.replicas());
         return Optional.empty();
+    }
+
+    /** True if the broker is in the ELR, and may only be restarting. */
+    private boolean keepsSeat(Part part, Node node) {
+        long keptMs = Math.min(SEAT_KEPT_MS, BalanceSettings.of(layout.image).replaceAfterMs());
+        return part.state.elr().contains(node.id) && (node.present || timers.absentMs(node, nowMs) < keptMs);
+    }
+
+    /** True if the racks allow the source to stay in the place of that replica, or a next move can restore them. */
+    private boolean racksCanBeKept(Move move, Node gone) {
+        Part part = move.part();
+        return layout.racksAllow(part, gone, move.from())
+                || layout.targets.stream()
+                        .anyMatch(next -> part.placeOf(next) < 0
+                                && next.hasRoom(part, Relief.BRIM)
+                                && layout.racksAllow(part, gone, next));
     }
 }

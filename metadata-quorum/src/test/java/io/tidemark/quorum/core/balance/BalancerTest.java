@@ -240,6 +240,109 @@ class BalancerTest {
         assertThat(first().replicas()).containsExactlyInAnyOrder(3, 4);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitingMoveReplacesALostReplicaOfAnotherRackOnceThatRackHasABroker(boolean atOnce) {
+        brokers(atOnce ? "abab" : "aba");
+        c.topic("t", 1, GIB, 1, 2);
+        retire(1);
+        c.minutes(1);
+        c.lose(2);
+        if (!atOnce) {
+            c.minutes(60);
+            assertThat(first().replicas()).contains(2);
+            brokers("b");
+        }
+        c.minutes(30);
+        assertThat(first().replicas()).containsExactlyInAnyOrder(3, 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sourceOfAWaitingMoveKeepsItsSeatDuringARestart(boolean returns) {
+        brokers("aaaaaaaaa");
+        c.topic("t", 1, GIB, 1, 2, 3);
+        c.lose(2);
+        c.lose(3);
+        retire(1);
+        c.minutes(5);
+        c.lose(1);
+        c.minutes(5);
+        assertThat(first().elr()).containsExactly(1);
+        if (returns) {
+            c.lose(4);
+            c.back(1);
+            assertThat(first().leader()).isEqualTo(1);
+            c.back(4);
+        }
+        c.minutes(30);
+        assertThat(first().replicas()).hasSize(3).doesNotContain(1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false", "3, false", "2, true", "3, true"})
+    void seatsOfTwoBrokersThatAreGoneHoldUpNoRepairOrRetirement(int minIsr, boolean retires) {
+        c.set("min.insync.replicas", minIsr);
+        brokers("aaaaaa");
+        c.topic("t", 1, GIB, 1, 2, 3);
+        c.lose(2);
+        c.lose(3);
+        if (retires) {
+            c.set("balance.mode", "advise");
+            c.set("balance.replace.after.ms", 86_400_000);
+            retire(2);
+            retire(3);
+        }
+        c.minutes(25);
+        assertThat(first().replicas()).containsExactlyInAnyOrder(1, 4, 5);
+    }
+
+    @Test
+    void retirementOfADeadSourceEndsWhileAnotherReplicaIsAwaited() {
+        c.set("balance.mode", "advise");
+        c.set("min.insync.replicas", 3);
+        brokers("aaaa");
+        c.topic("t", 1, GIB, 1, 2, 3);
+        c.lose(2);
+        c.lose(3);
+        retire(2);
+        c.minutes(14);
+        assertThat(first().elr()).contains(2);
+        c.minutes(3);
+        assertThat(first().replicas()).containsExactly(1, 4, 3);
+    }
+
+    @Test
+    void waitingMoveEndsAlthoughItsTargetRetires() {
+        brokers("aaaaa");
+        c.topic("t", 1, GIB, 1, 2);
+        c.lose(2);
+        retire(1);
+        c.minutes(5);
+        retire(3);
+        c.minutes(30);
+        assertThat(first().replicas()).containsExactlyInAnyOrder(4, 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void purgeForRoomAwaitsTheFilesOfTheLastOne(boolean filesGo) {
+        brokers("a");
+        c.topic("t", 1, 86 * GIB, 1);
+        for (String name : List.of("older", "newer")) {
+            c.topic(name, 1, 3 * GIB, 1);
+            delete(name);
+            c.nowMs++;
+        }
+        c.minutes(1);
+        c.unlisted = 3 * GIB;
+        c.minutes(2);
+        assertThat(c.image.undo().deletions()).map(Deletion::name).containsExactly("newer");
+        c.unlisted = filesGo ? 0 : c.unlisted;
+        c.minutes(2);
+        assertThat(c.image.undo().deletions()).hasSize(filesGo ? 1 : 0);
+    }
+
     @Test
     void unregisteredBrokersAreReplacedHoweverManyTheyAre() {
         brokers("aaaaa");

@@ -56,6 +56,9 @@ final class LoadedCluster {
     ClusterImage image = ClusterImage.EMPTY;
     Balancer balancer;
     long nowMs;
+    /** Bytes on each disk that belong to no listed log. */
+    long unlisted;
+
     long movedBytes;
     int moves;
 
@@ -271,7 +274,7 @@ final class LoadedCluster {
 
     private void sendLoads(int broker) {
         List<QuorumQuery.ReplicaLoad> rows = new ArrayList<>();
-        long used = 0;
+        long used = unlisted;
         for (PartitionId id : image.partitionsOf(broker)) {
             Traffic own = traffic.get(id);
             long rate = (long) (own.writeRate()
