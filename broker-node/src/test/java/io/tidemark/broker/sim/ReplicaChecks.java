@@ -256,8 +256,9 @@ final class ReplicaChecks {
     /** I7 and I3: a new leader has everything that was exposed before. */
     private void assumed(Process process, PartitionHost host, Replica replica, Known one, PartitionHistory history) {
         int epoch = replica.state().leaderEpoch();
+        // R4.15: a leader that stays keeps what its followers had acknowledged.
+        one.ledSince = one.ledIn >= 0 && epoch == one.ledIn + 1 ? one.ledSince : history.decidedAt(epoch);
         one.ledIn = epoch;
-        one.ledSince = history.decidedAt(epoch);
         Integer other = leaders.putIfAbsent(new Leadership(host.id(), epoch), process.id());
         if (other != null && other != process.id()) {
             throw new Violation("I7", describe(process, host) + ": broker " + other + " has led in that epoch");

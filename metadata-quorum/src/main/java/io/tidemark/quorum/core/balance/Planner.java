@@ -120,6 +120,10 @@ final class Planner {
         relief.relieveDisks();
         if (!isCalm()) {
             timers.wideSince.clear();
+            // New topics must not make a broker that waits to be filled look old.
+            if (layout.planned.isEmpty()) {
+                findNewBrokers(new Evening(layout, timers, MoveReason.EVEN, knowsWriteRates));
+            }
             return;
         }
         if (!layout.planned.isEmpty()) {

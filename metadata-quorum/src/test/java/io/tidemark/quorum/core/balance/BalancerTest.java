@@ -65,6 +65,22 @@ class BalancerTest {
     }
 
     @Test
+    void brokerThatWaitsToBeFilledStaysNewAlthoughItGetsNewTopics() {
+        brokers("aaa");
+        c.topic("t", 50, 1);
+        c.lose(1);
+        c.minutes(1);
+        c.back(1);
+        brokers("a");
+        c.minutes(1);
+        c.topic("u", 20, 1);
+
+        c.minutes(8);
+
+        assertThat(c.replicas().get(3)).isGreaterThan(45);
+    }
+
+    @Test
     void fourLargeMovesRunAtATimeAndTheForecastCoversAll() {
         brokers("aaa");
         c.topic("t", 40, GIB);
