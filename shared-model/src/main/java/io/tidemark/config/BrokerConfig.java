@@ -11,7 +11,6 @@ import java.util.Set;
  *
  * @param nodeId 0 or more
  * @param roles contains BROKER
- * @param directory the data directory, absolute
  * @param voters the known controllers, at least one
  * @param rpc transport to the controllers; must be the same as theirs
  * @param rack {@code broker.rack}
@@ -23,7 +22,7 @@ import java.util.Set;
 public record BrokerConfig(
         int nodeId,
         Set<NodeRole> roles,
-        Path directory,
+        DiskConfig disks,
         Listeners listeners,
         List<QuorumVoter> voters,
         QuorumRpc rpc,
@@ -43,6 +42,11 @@ public record BrokerConfig(
         ConsoleConfig console,
         SecurityConfig security,
         KeyValues shown) {
+
+    /** The first of the data directories. */
+    public Path directory() {
+        return disks.directories().get(0);
+    }
 
     /** Reads a file and logs its warnings. Throws ConfigException with all problems. */
     public static BrokerConfig load(Path file) {
@@ -74,7 +78,7 @@ public record BrokerConfig(
         return new BrokerConfig(
                 nodeId,
                 roles,
-                DataPaths.broker(reader),
+                DiskConfig.read(reader),
                 listeners,
                 voters,
                 QuorumRpc.read(reader, voters),

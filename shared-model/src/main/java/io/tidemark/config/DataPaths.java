@@ -2,33 +2,60 @@ package io.tidemark.config;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 
-/** Reads the keys for data directories. A node has one directory for each role, possibly the same. */
+/** Reads the keys for data directories. A controller has one, which may be one of the broker's. */
 final class DataPaths {
     private static final Path STAND_IN = Path.of("data");
 
     private DataPaths() {}
 
-    /** Reads the broker's only directory from {@code log.dirs}, or from {@code log.dir} if that is not given. */
-    static Path broker(ConfigReader reader) {
+    /** Reads the broker's directories from {@code log.dirs}, or from {@code log.dir} if that is not given. */
+    static List<Path> broker(ConfigReader reader) {
         boolean many = reader.has("log.dirs");
         boolean one = reader.has("log.dir");
         if (!many && !one) {
             reader.problem("log.dirs is missing");
         }
-        Path single = reader.value("log.dir", STAND_IN, DataPaths::parse);
-        return reader.value("log.dirs", single, DataPaths::parse);
+        return reader.value(
+                "log.dirs", reader.value("log.dir", List.of(STAND_IN), DataPaths::parseAll), DataPaths::parseAll);
     }
 
-    /** Reads {@code metadata.log.dir}, which defaults to the broker's directory. */
+    /** Reads {@code metadata.log.dir}, which defaults to the broker's first directory. */
     static Path controller(ConfigReader reader) {
         boolean metadata = reader.has("metadata.log.dir");
         boolean data = reader.has("log.dirs") | reader.has("log.dir");
         if (!metadata && !data) {
             reader.problem("metadata.log.dir and log.dirs are missing");
         }
-        Path shared = data ? broker(reader) : STAND_IN;
+        Path shared = data ? broker(reader).get(0) : STAND_IN;
         return reader.value("metadata.log.dir", shared, DataPaths::parse);
+    }
+
+    /** Like {@link #controller}, and leaves all complaints to that. */
+    static Path metadata(ConfigReader reader, List<Path> ofBroker) {
+        String text = reader.peek("metadata.log.dir");
+        return text == null
+                ? ofBroker.get(0)
+                : ofBroker.stream()
+                        .filter(one -> DiskConfig.names(text, one))
+                        .findFirst()
+                        .orElse(STAND_IN);
+    }
+
+    private static List<Path> parseAll(String text) {
+        List<Path> paths =
+                DiskConfig.ENTRIES.splitToStream(text).map(DataPaths::parse).toList();
+        if (paths.isEmpty()) {
+            throw new IllegalArgumentException("expected a directory");
+        }
+        for (Path path : paths) {
+            if (paths.stream().filter(path::startsWith).count() > 1) {
+                throw new IllegalArgumentException(
+                        "expected separate directories, but " + path + " is named twice, or lies in another");
+            }
+        }
+        return paths;
     }
 
     private static Path parse(String text) {
@@ -36,7 +63,7 @@ final class DataPaths {
             throw new IllegalArgumentException("expected a directory");
         }
         if (text.indexOf(',') >= 0) {
-            throw new IllegalArgumentException("expected one directory; several directories are not supported yet");
+            throw new IllegalArgumentException("expected one directory");
         }
         try {
             return Path.of(text).toAbsolutePath().normalize();

@@ -75,7 +75,7 @@ public final class Keys {
                                 + " controller.quorum.voters is not set."),
                 choice("quorum.rpc", QuorumRpc.GRPC)
                         .says("Transport between the controllers, and from the brokers to them."),
-                list("log.dirs", null).says("Data directory of this node."),
+                list("log.dirs", null).says("Data directories of this node, one on each disk."),
                 list("log.dir", null).says("Data directory of this node if log.dirs is not set."),
                 list("listeners", "PLAINTEXT://:9092")
                         .says("Addresses that this node listens on, NAME://host:port; an empty host is every"
@@ -237,6 +237,20 @@ public final class Keys {
                 number("log.dir.reserve.bytes", 0, MAX_LONG)
                         .says("Bytes of the data disk that clients must leave free, 0 for none: with less, a broker"
                                 + " refuses their records; by default 2 % of the disk, but at most 2 GiB."),
+                number("log.dir.failure.timeout.ms", 30_000, 1, MAX_LONG)
+                        .says("Milliseconds after which one of several disks counts as failed if a call hangs."),
+                number("log.dir.rebuild.delay.ms", 600_000, -1, MAX_LONG)
+                        .says(
+                                "Milliseconds until the replicas of a failed disk are rebuilt on the others, -1 for never."),
+                flag("log.dir.balance.enable", true)
+                        .dynamic()
+                        .says("Whether a broker moves replicas from a full disk to an emptier one."),
+                list("cordoned.log.dirs", "")
+                        .dynamic()
+                        .says("Entries of log.dirs that get no new replicas, * for all."),
+                number("replica.alter.log.dirs.io.max.bytes.per.second", MAX_LONG, 0, MAX_LONG)
+                        .dynamic()
+                        .says("Most bytes per second that a broker copies between its disks."),
                 integer("log.index.interval.bytes", 4_096, 0, MAX_INT)
                         .dynamic()
                         .topics("index.interval.bytes")

@@ -65,11 +65,11 @@ public record NodeConfig(Optional<ControllerConfig> controller, Optional<BrokerC
         return either(BrokerConfig::health, ControllerConfig::health);
     }
 
-    /** Returns one or two directories, the controller's first. */
+    /** Returns all directories, the controller's first. */
     public List<Path> directories() {
         return Stream.concat(
                         controller.map(ControllerConfig::directory).stream(),
-                        broker.map(BrokerConfig::directory).stream())
+                        broker.stream().flatMap(config -> config.disks().directories().stream()))
                 .distinct()
                 .toList();
     }

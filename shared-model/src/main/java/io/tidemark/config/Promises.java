@@ -26,10 +26,6 @@ final class Promises {
                 TIERS,
                 "there is no tiered storage: remove the key, and keep on local disks what log.retention.ms and"
                         + " log.retention.bytes allow");
-        REFUSED.put(
-                "cordoned.log.dirs",
-                "there is no way to keep partitions off a data directory: remove the key, and move partitions away with"
-                        + " kafka-reassign-partitions");
     }
 
     private Promises() {}

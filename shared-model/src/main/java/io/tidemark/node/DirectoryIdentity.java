@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.IntStream;
 
 /**
  * The cluster and the node to which a data directory belongs, as stored in its {@code meta.properties} (R9.24).
@@ -20,7 +21,7 @@ import java.util.Properties;
  * @param directoryId see {@link Uuids}; chosen when the directory is formatted, and never changed
  */
 public record DirectoryIdentity(String clusterId, int nodeId, String directoryId) {
-    static final String FILE = "meta.properties";
+    public static final String FILE = "meta.properties";
 
     /** The remedy for a lost identity. No other file tells to which node the data belongs. */
     private static final String REMEDY =
@@ -28,6 +29,8 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
 
     private static final int META_VERSION = 1;
     private static final int FORMAT_VERSION = 1;
+    /** The format of one of several directories, whose logs may be halfway to another. */
+    static final int ONE_OF_SEVERAL = 2;
 
     /**
      * Reads the identity; empty if the directory has none. Throws DirectoryException if the file is damaged or not one
@@ -51,12 +54,15 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
 
     /** Writes and syncs the file. After a crash it is either complete or missing (R9.22). */
     void write(Path directory) throws IOException {
+        write(directory, FORMAT_VERSION);
+    }
+
+    void write(Path directory, int format) throws IOException {
         String text = "version=" + META_VERSION
                 + "\ncluster.id=" + clusterId
                 + "\nnode.id=" + nodeId
                 + "\ndirectory.id=" + directoryId
-                + "\ntidemark.format.version=" + FORMAT_VERSION
-                + "\n";
+                + "\ntidemark.format.version=" + format + "\n";
         Path temporary = directory.resolve(FILE + ".tmp");
         try (FileChannel channel = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
@@ -74,7 +80,7 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
 
     private static DirectoryIdentity parse(Path file, Properties properties) {
         requireVersion(file, properties, "version", META_VERSION);
-        requireVersion(file, properties, "tidemark.format.version", FORMAT_VERSION);
+        requireVersion(file, properties, "tidemark.format.version", ONE_OF_SEVERAL);
         try {
             return new DirectoryIdentity(
                     Uuids.requireOfCluster(required(file, properties, "cluster.id")),
@@ -91,8 +97,9 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
             throw new DirectoryException(
                     file + " has no " + key + ": it is damaged, or this is not a data directory of Tidemark" + REMEDY);
         }
-        if (!text.equals(Integer.toString(known))) {
-            throw new DirectoryException(file + " has " + key + "=" + text + ", but this version knows only " + known);
+        if (IntStream.rangeClosed(1, known).mapToObj(Integer::toString).noneMatch(text::equals)) {
+            throw new DirectoryException(file + " has " + key + "=" + text + ", but this version knows only "
+                    + (known == 1 ? "" : "1 to ") + known);
         }
     }
 

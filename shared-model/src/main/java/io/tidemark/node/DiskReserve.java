@@ -50,7 +50,8 @@ public final class DiskReserve {
     private static void keepTrying(Path directory) {
         boolean told = false;
         try {
-            while (!made(directory, told)) {
+            // A disk that has failed may have been unmounted.
+            while (!(told && !Files.exists(directory.resolve(DirectoryIdentity.FILE))) && !made(directory, told)) {
                 told = true;
                 Thread.sleep(LOOK_MS);
             }

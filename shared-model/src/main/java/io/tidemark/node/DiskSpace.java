@@ -36,7 +36,7 @@ public record DiskSpace(long total, long usable) {
     }
 
     /** @param total bytes; 0 or less if the volume does not report its size */
-    static Optional<String> warning(Path directory, long total, long free) {
+    public static Optional<String> warning(Path directory, long total, long free) {
         if (total <= 0 || free >= total * LEAST_FREE) {
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.OwnCommand;
 import io.tidemark.config.SecurityConfig;
 import io.tidemark.tls.SecretFile;
@@ -14,9 +15,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -126,6 +132,36 @@ public final class NodeDirectory implements AutoCloseable {
             closeQuietly(lock, e);
             throw e;
         }
+    }
+
+    /** Opens the first of a broker's directories that is formatted and can be locked (D6). */
+    public static NodeDirectory openAny(BrokerConfig config) {
+        if (!config.disks().several()) {
+            return open(config.directory(), config.nodeId());
+        }
+        List<String> problems = new ArrayList<>();
+        for (Path path : config.disks().directories()) {
+            try {
+                return CompletableFuture.supplyAsync(
+                                () -> open(path, config.nodeId()),
+                                task -> Threads.daemon("open-directory")
+                                        .newThread(task)
+                                        .start())
+                        .orTimeout(config.disks().failureTimeoutMs(), TimeUnit.MILLISECONDS)
+                        .join();
+            } catch (CompletionException e) {
+                problems.add(
+                        e.getCause() instanceof DirectoryException
+                                ? e.getCause().getMessage()
+                                : path + " does not answer");
+            }
+        }
+        throw new DirectoryException(String.join("\n", problems));
+    }
+
+    /** Makes versions that know only one directory refuse this one. */
+    public void markAsOneOfSeveral() throws IOException {
+        identity.write(path, DirectoryIdentity.ONE_OF_SEVERAL);
     }
 
     /** Like {@link #open(Path, int)}, but also refuses the directory of another cluster. */

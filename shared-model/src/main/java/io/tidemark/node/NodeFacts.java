@@ -60,14 +60,17 @@ public record NodeFacts(
 
     /** Reads the facts of this process, and of the volume of its data directory. */
     public static NodeFacts of(Path directory, long dataBytes, List<Copy> copies) {
-        NodeFacts process = ofProcess();
         try {
-            DiskSpace space = DiskSpace.of(directory);
-            return new NodeFacts(process.version, process.uptimeMs, dataBytes, space.usable(), space.total(), copies);
+            return of(DiskSpace.of(directory), dataBytes, copies);
         } catch (IOException e) {
             // The warnings of the node say why.
-            return new NodeFacts(process.version, process.uptimeMs, dataBytes, UNKNOWN, UNKNOWN, copies);
+            return of(new DiskSpace(UNKNOWN, UNKNOWN), dataBytes, copies);
         }
+    }
+
+    public static NodeFacts of(DiskSpace space, long dataBytes, List<Copy> copies) {
+        NodeFacts process = ofProcess();
+        return new NodeFacts(process.version, process.uptimeMs, dataBytes, space.usable(), space.total(), copies);
     }
 
     /** Returns complete lines. */

@@ -31,6 +31,10 @@ public record OwnAdmin(Admin admin) {
         return set(new ConfigResource(ConfigResource.Type.TOPIC, resource), verb, value);
     }
 
+    public KafkaFuture<Void> setForBroker(int broker, String key, Object value) {
+        return set(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)), key, value);
+    }
+
     public KafkaFuture<Void> setForCluster(String key, Object value) {
         return set(new ConfigResource(ConfigResource.Type.BROKER, ""), key, value);
     }

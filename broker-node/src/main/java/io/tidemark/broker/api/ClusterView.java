@@ -65,11 +65,11 @@ public record ClusterView(ClusterImage image, String listener, int self) {
         return onlyListenerMissing && knowsListenerErrors ? Errors.LISTENER_NOT_FOUND : Errors.LEADER_NOT_AVAILABLE;
     }
 
-    /** Returns the replicas on brokers that are fenced, unregistered, or not on this listener (R7.91). */
+    /** Returns the replicas on brokers that are fenced, unregistered, or not on this listener (R7.91), and on offline disks. */
     public List<Integer> offlineReplicas(PartitionState partition) {
         List<Integer> offline = new ArrayList<>();
         for (int replica : partition.replicas()) {
-            if (!usable(replica)) {
+            if (!usable(replica) || image.disks().isOffline(replica, partition.id())) {
                 offline.add(replica);
             }
         }

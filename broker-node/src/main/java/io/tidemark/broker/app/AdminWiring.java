@@ -6,13 +6,16 @@ import io.tidemark.config.BrokerConfig;
 
 /** Serves the APIs that describe the cluster and change it. */
 record AdminWiring(
-        BrokerContext broker, BrokerThreads threads, QuorumLink link, LoopWiring loops, CoordinatorWiring coordinators)
+        BrokerContext broker,
+        BrokerThreads threads,
+        QuorumLink link,
+        LoopWiring loops,
+        CoordinatorWiring coordinators,
+        DiskWiring disks)
         implements Part {
     @Override
     public void register(Registry registry) {
         BrokerConfig config = broker.config();
-        AdminApis.registerLogDirs(
-                registry.apis(), loops.partitions(), broker.node().path(), threads.blocking());
         AdminApis.register(
                 registry.apis(),
                 new AdminApis.Environment(
@@ -27,6 +30,7 @@ record AdminWiring(
                         coordinators.groupConfigs(),
                         config.shown(),
                         config.security().authorizer().isPresent(),
-                        threads.blocking()));
+                        threads.blocking()),
+                disks.requests()::altering);
     }
 }

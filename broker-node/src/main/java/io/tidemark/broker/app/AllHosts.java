@@ -1,9 +1,11 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.disks.Drive;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 
 /**
  * Reaches all partitions of this broker, each on its partition loop. Methods that return a result block, and must not
@@ -25,14 +28,26 @@ final class AllHosts {
 
     private final Partitions partitions;
 
+    private final Predicate<PartitionHost> reached;
+
     AllHosts(Partitions partitions) {
+        this(partitions, host -> true);
+    }
+
+    private AllHosts(Partitions partitions, Predicate<PartitionHost> reached) {
         this.partitions = partitions;
+        this.reached = reached;
+    }
+
+    /** Returns a view that posts only to the partitions of that drive. */
+    AllHosts on(Drive drive) {
+        return new AllHosts(partitions, host -> host.directory() == drive.directory());
     }
 
     /** Queues the work for each partition and returns at once. */
     void post(Consumer<PartitionHost> work) {
         for (PartitionLoop loop : partitions.loops()) {
-            loop.post(() -> List.copyOf(loop.hosts()).forEach(work));
+            loop.post(() -> loop.hosts().stream().filter(reached).toList().forEach(work));
         }
     }
 
@@ -45,7 +60,7 @@ final class AllHosts {
             loop.post(() -> {
                 for (int partition = 0; partition < topic.partitions().size(); partition++) {
                     PartitionHost host = loop.host(new PartitionId(topic.id(), partition));
-                    if (host != null) {
+                    if (host != null && reached.test(host)) {
                         work.accept(host);
                     }
                 }
@@ -53,15 +68,18 @@ final class AllHosts {
         }
     }
 
-    Map<PartitionId, Long> highWatermarks() {
+    Map<PartitionId, Long> highWatermarks(LogDirectory directory) {
         Map<PartitionId, Long> marks = new HashMap<>();
-        OnLoops.ask(partitions.loops(), AllHosts::highWatermarksOf).forEach(marks::putAll);
+        OnLoops.ask(partitions.loops(), loop -> highWatermarksOf(loop, directory))
+                .forEach(marks::putAll);
         return marks;
     }
 
-    private static Map<PartitionId, Long> highWatermarksOf(PartitionLoop loop) {
+    private static Map<PartitionId, Long> highWatermarksOf(PartitionLoop loop, LogDirectory directory) {
         Map<PartitionId, Long> marks = new HashMap<>();
-        loop.hosts().forEach(host -> marks.put(host.id(), host.highWatermark()));
+        loop.hosts().stream()
+                .filter(host -> host.directory() == directory)
+                .forEach(host -> marks.put(host.id(), host.highWatermark()));
         return marks;
     }
 

@@ -8,6 +8,7 @@ import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.MovePace;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.directory.LogDirectories;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
@@ -40,7 +41,6 @@ final class BalanceWiring implements Part {
     private final BrokerContext broker;
     private final QuorumLink link;
     private final Partitions partitions;
-    private final DiskRoom room;
 
     private MovePace pace = MovePace.FIRST;
     private Tally counted = new Tally();
@@ -50,11 +50,11 @@ final class BalanceWiring implements Part {
     private CompletableFuture<?> report = CompletableFuture.completedFuture(null);
     private volatile long movingWriteRate;
 
-    BalanceWiring(BrokerContext broker, QuorumLink link, Partitions partitions, DiskRoom room) {
+    BalanceWiring(BrokerContext broker, QuorumLink link, Partitions partitions) {
         this.broker = broker;
         this.link = link;
         this.partitions = partitions;
-        this.room = room;
+
         partitions.loop(0).ports().quotas().moveRate(pace.rate());
     }
 
@@ -85,7 +85,7 @@ final class BalanceWiring implements Part {
                 self.epoch(),
                 Set.copyOf(image.brokers().keySet()),
                 image.retiring(),
-                room.low());
+                lacksReserve());
         long sinceMs = MonoClock.SYSTEM.now().ms() - reportedMs;
         if (report.isDone()
                 && (report.isCompletedExceptionally()
@@ -146,8 +146,19 @@ final class BalanceWiring implements Part {
 
     /** Counts as {@code df} does, without the blocks that the file system keeps from this user. */
     private QuorumQuery.DiskLoad disk() {
+        LogDirectories directories = partitions.directories();
+        if (directories.only() == null) {
+            // As last measured, because one of the disks may hang.
+            return new QuorumQuery.DiskLoad(
+                    directories.sum(DiskRoom::totalBytes), directories.sum(DiskRoom::freeBytes), lacksReserve());
+        }
         File volume = broker.node().path().toFile();
         long free = volume.getUsableSpace();
-        return new QuorumQuery.DiskLoad(volume.getTotalSpace() - volume.getFreeSpace() + free, free, room.low());
+        return new QuorumQuery.DiskLoad(volume.getTotalSpace() - volume.getFreeSpace() + free, free, lacksReserve());
+    }
+
+    private boolean lacksReserve() {
+        return partitions.directories().serving().stream()
+                .allMatch(one -> one.room().low());
     }
 }

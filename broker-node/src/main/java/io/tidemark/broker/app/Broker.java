@@ -14,6 +14,7 @@ import io.tidemark.config.QuorumRpc;
 import io.tidemark.console.cluster.Backend;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.node.DiskReserve;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
@@ -44,6 +45,7 @@ public final class Broker {
     private final Parts parts = new Parts();
     private final BrokerHealth health;
     private final BrokerThreads threads;
+    private final Storage storage;
     private final QuorumWiring quorum;
     private final LoopWiring loops;
     private final ConsoleWiring console;
@@ -56,7 +58,7 @@ public final class Broker {
     /**
      * Recovers the logs and opens the listeners; {@link #start} does the rest.
      *
-     * @param node the open data directory; the caller closes it after this broker
+     * @param node one of the data directories, open; the caller closes it after this broker
      * @param fatal receives the reason when this broker cannot continue, and ends the process
      */
     public Broker(BrokerConfig config, NodeDirectory node, QuorumRpc rpc, Consumer<String> fatal)
@@ -92,11 +94,10 @@ public final class Broker {
                 ListenerSecurity.Deadlines.USUAL);
         health.watches(secured);
         LinkSettings link = BrokerSettings.link(config, node.clusterId(), rpc, identity);
-        Jobs jobs = new Jobs(broker);
-
-        Storage storage = parts.add(Storage.open(broker, health.recovery(), health.machine()));
+        this.threads = new BrokerThreads("broker-" + broker.id() + "-");
+        Jobs jobs = new Jobs(broker, threads);
+        this.storage = parts.add(new Storage(broker, threads, health.recovery(), health.machine()));
         // Tasks that are still running need the index, which the storage closes.
-        this.threads = new BrokerThreads(broker.id());
         parts.add(Part.onClose(threads::stop));
         this.quorum = parts.add(new QuorumWiring(broker, link, storage, threads, new AsMember()));
         parts.add(Part.onClose(secured::close));
@@ -114,20 +115,17 @@ public final class Broker {
                 health,
                 storage.worthWarmingUp(),
                 () -> killed || interference.silent()));
-        parts.add(new Upkeep(broker, threads, jobs, storage.room(), loops, health.clocks()));
+        DiskWiring disks = parts.add(new DiskWiring(broker, storage, threads, quorum, partitions));
+        parts.add(new Upkeep(broker, threads, jobs, storage.drives(), loops, health.clocks()));
         CoordinatorWiring coordinators =
                 parts.add(new CoordinatorWiring(broker, loops, quorum.link(), network, access));
         parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
-        parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators));
-        parts.add(new BalanceWiring(broker, quorum.link(), partitions, storage.room()));
+        parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators, disks));
+        parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new TelemetryWiring(broker));
         parts.add(new FigureWiring(broker, partitions, coordinators.groups(), network));
         parts.add(new PageWiring(
-                broker,
-                storage.room(),
-                partitions,
-                coordinators.watch(),
-                coordinators.shares().watch()));
+                broker, partitions, coordinators.watch(), coordinators.shares().watch()));
         this.console = parts.add(new ConsoleWiring(
                 broker,
                 secured,
@@ -180,6 +178,11 @@ public final class Broker {
      */
     public void start() throws IOException, InterruptedException {
         parts.start();
+    }
+
+    /** Keeps room for the next start on each disk; see {@link DiskReserve}. */
+    void keepReserves() {
+        storage.drives().forEach(DataDrive::keepReserve);
     }
 
     /** Returns the endpoints that this broker advertises to clients. */

@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.config.BrokerConfig;
+import io.tidemark.config.NodeRole;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.NodeDirectory;
 import java.util.function.BooleanSupplier;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 /**
  * The facts about a broker that most of its parts need.
  *
- * @param node the open data directory
+ * @param node the data directory that the caller has opened
  * @param epoch returns the broker epoch, -1 before the registration
  * @param image returns the metadata that the broker acts on; not to be called before {@link LoopWiring} exists
  * @param stopping true once a stop has begun
@@ -26,5 +27,11 @@ record BrokerContext(
         Consumer<String> fatal) {
     int id() {
         return config.nodeId();
+    }
+
+    /** True if a controller in this process has its log in {@link #node}, which must then stay locked. */
+    boolean sharesNode() {
+        return config.roles().contains(NodeRole.CONTROLLER)
+                && config.disks().metadata().equals(node.path());
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.broker.app;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigException;
 import io.tidemark.node.DirectoryException;
-import io.tidemark.node.DiskReserve;
 import io.tidemark.node.FileWarnings;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.ProcessStart;
@@ -31,7 +30,7 @@ public final class BrokerMain {
             Path file = Path.of(arguments[0]);
             BrokerConfig config = BrokerConfig.load(file);
             FileWarnings.check(file, config.security());
-            NodeDirectory node = NodeDirectory.open(config.directory(), config.nodeId());
+            NodeDirectory node = NodeDirectory.openAny(config);
             DataPathClasses.load();
             Rehearsal.begin();
             Broker broker = new Broker(config, node, config.rpc(), BrokerMain::halt);
@@ -43,7 +42,7 @@ public final class BrokerMain {
                             },
                             "shutdown"));
             broker.start();
-            DiskReserve.keep(node.path());
+            broker.keepReserves();
             System.out.println("TIDEMARK READY node=" + config.nodeId() + " role=broker");
         } catch (ConfigException | DirectoryException e) {
             fail(e.getMessage());

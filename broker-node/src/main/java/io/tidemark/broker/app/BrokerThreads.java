@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.node.Threads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -18,6 +19,7 @@ final class BrokerThreads {
     private static final long PATIENCE_MS = 10_000;
 
     private final String prefix;
+    private volatile long patienceMs = PATIENCE_MS;
     private final ThreadPoolExecutor blocking;
     private final ThreadPoolExecutor flushes;
     private final ThreadPoolExecutor readers;
@@ -28,8 +30,9 @@ final class BrokerThreads {
     private final ScheduledThreadPoolExecutor scheduler;
     private final ScheduledThreadPoolExecutor cleaner;
 
-    BrokerThreads(int brokerId) {
-        this.prefix = "broker-" + brokerId + "-";
+    /** @param prefix begins the names of the threads, which start at their first task */
+    BrokerThreads(String prefix) {
+        this.prefix = prefix;
         this.blocking = pool(BLOCKING, "blocking");
         this.flushes = pool(SYNCS, "flush");
         this.syncs = pool(SYNCS, "sync");
@@ -47,14 +50,19 @@ final class BrokerThreads {
         return blocking;
     }
 
-    /** For the syncs in the background, behind which no roll must queue. */
-    Executor flushes() {
-        return flushes;
+    /** No roll queues behind the syncs in the background, and no acknowledgement behind the creation of many logs. */
+    LogDirectory.Workers workers() {
+        return new LogDirectory.Workers(blocking, flushes, syncs, readers);
     }
 
-    /** For the syncs that acknowledgements wait for, which must not queue behind the creation of many logs. */
-    Executor syncs() {
-        return syncs;
+    /** Returns the same threads once more, for one of several disks (D1). */
+    BrokerThreads forDisk(int number) {
+        return new BrokerThreads(prefix + "disk-" + number + "-");
+    }
+
+    /** Lets every later stop return at once, because threads may hang in a disk that has failed. */
+    void impatient(boolean value) {
+        patienceMs = value ? 0 : PATIENCE_MS;
     }
 
     /** For reads from disk. */
@@ -103,11 +111,11 @@ final class BrokerThreads {
         stop(isrChanges);
     }
 
-    private static void stop(ThreadPoolExecutor pool) {
+    private void stop(ThreadPoolExecutor pool) {
         pool.getQueue().clear();
         pool.shutdown();
         try {
-            pool.awaitTermination(PATIENCE_MS, TimeUnit.MILLISECONDS);
+            pool.awaitTermination(patienceMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

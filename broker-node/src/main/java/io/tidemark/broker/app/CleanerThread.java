@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 
-/** Runs the cleaner and the scrubber of a broker on one thread, and has the partitions offer their logs regularly. */
+/** Runs the cleaner and the scrubber of one data directory on one thread, and has the partitions offer their logs regularly. */
 final class CleanerThread implements Cleaner.Host {
     private static final int SLICE_BYTES = 64 << 10;
     /** A request passes several loops, so that delays of a millisecond already show in its latency. */
@@ -38,6 +38,9 @@ final class CleanerThread implements Cleaner.Host {
     private static final long FIRST_PLAN_MS = 30_000;
 
     private final int brokerId;
+    /** The directories share the limits of the broker. */
+    private final int shares;
+
     private final CleanerConfig config;
     private final BrokerThreads threads;
     private final Partitions partitions;
@@ -59,6 +62,7 @@ final class CleanerThread implements Cleaner.Host {
             Supplier<ClusterImage> image,
             Consumer<String> fatal) {
         this.brokerId = config.nodeId();
+        this.shares = config.disks().directories().size();
         this.config = config.log().cleaner();
         this.threads = threads;
         this.partitions = partitions;
@@ -181,8 +185,8 @@ final class CleanerThread implements Cleaner.Host {
         // A slice is the work of a second at most, so that a low limit can be raised again without a long wait.
         return new Cleaner.Limits(
                 (int) Math.min(SLICE_BYTES, rate),
-                Math.min(tableBytes, Runtime.getRuntime().maxMemory() / 4),
-                rate);
+                Math.min(tableBytes, Runtime.getRuntime().maxMemory() / 4) / shares,
+                rate / shares);
     }
 
     @Override

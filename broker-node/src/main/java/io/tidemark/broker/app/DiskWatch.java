@@ -41,7 +41,7 @@ final class DiskWatch {
                 retention.run();
             }
             if (!before) {
-                pressure.warning().ifPresent(LOG::warn);
+                pressure.warning(directory, room).ifPresent(LOG::warn);
             }
         } else if (before) {
             looksWhileLow = 0;

@@ -27,7 +27,7 @@ public final class EmbeddedBroker {
      */
     public EmbeddedBroker(BrokerConfig config, UnaryOperator<CallHandler> requests, Consumer<String> fatal)
             throws IOException, InterruptedException {
-        directory = NodeDirectory.open(config.directory(), config.nodeId());
+        directory = NodeDirectory.openAny(config);
         try {
             broker = new Broker(config, directory, config.rpc(), fatal, BrokerHealth.open(config), new Interference() {
                 @Override

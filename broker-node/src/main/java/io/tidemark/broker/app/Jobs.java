@@ -5,16 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The periodic jobs of a broker. They share one thread, on which they may block, and begin once the broker has its
+ * The periodic jobs of a broker. They share one thread, or that of their disk, on which they may block, and begin once the broker has its
  * metadata. The purpose of a job completes a sentence that begins with "cannot".
  */
 final class Jobs {
-    private record Planned(long firstMs, long intervalMs, UpkeepJob job) {}
+    private record Planned(BrokerThreads threads, long firstMs, long intervalMs, UpkeepJob job) {}
 
     private final BrokerContext broker;
+    private final BrokerThreads threads;
     private final List<Planned> planned = new ArrayList<>();
 
-    Jobs(BrokerContext broker) {
+    Jobs(BrokerContext broker, BrokerThreads threads) {
+        this.threads = threads;
         this.broker = broker;
     }
 
@@ -23,17 +25,32 @@ final class Jobs {
     }
 
     void every(long firstMs, long intervalMs, String purpose, Work work) {
-        planned.add(new Planned(firstMs, intervalMs, UpkeepJob.of(purpose, work)));
+        planned.add(new Planned(threads, firstMs, intervalMs, UpkeepJob.of(purpose, work)));
     }
 
     /** Adds a job that writes to the data directory. Its IOException ends the broker (R7.23). */
     void writeEvery(long intervalMs, String purpose, Work work) {
         UpkeepJob job = UpkeepJob.writing(broker.config().directory(), broker.fatal(), purpose, work);
-        planned.add(new Planned(intervalMs, intervalMs, job));
+        planned.add(new Planned(threads, intervalMs, intervalMs, job));
+    }
+
+    /** Adds a job that writes to one directory; see {@link DataDrive#writing}. */
+    void writeEvery(DataDrive drive, long intervalMs, String purpose, DataDrive.Use work) {
+        planned.add(new Planned(
+                drive.threads, intervalMs, intervalMs, UpkeepJob.of(purpose, drive.writing(purpose, work))));
+    }
+
+    /** Adds a job that only looks at one directory, at once and while that is online. */
+    void lookEvery(DataDrive drive, long intervalMs, String purpose, Work work) {
+        planned.add(new Planned(drive.threads, 0, intervalMs, UpkeepJob.of(purpose, () -> {
+            if (drive.serving() != null) {
+                drive.open().gate.run(work::run);
+            }
+        })));
     }
 
     /** {@link BrokerThreads#stopPeriodicWork} ends the jobs. */
-    void start(BrokerThreads threads) {
-        planned.forEach(one -> threads.every(one.firstMs(), one.intervalMs(), one.job()));
+    void start() {
+        planned.forEach(one -> one.threads.every(one.firstMs(), one.intervalMs(), one.job()));
     }
 }

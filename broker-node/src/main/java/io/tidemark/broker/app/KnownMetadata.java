@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,6 +48,7 @@ final class KnownMetadata {
     private static final Pattern RECOVERY = Pattern.compile("([^@,]+)(?:@(-?\\d{1,18}))?");
 
     private final Path directory;
+    private Disks disks;
     private Recovery followed;
     /** Index of the last entry recorded in the file, -1 if there is none. */
     private long index;
@@ -78,10 +81,26 @@ final class KnownMetadata {
 
     private KnownMetadata(Path directory, Recovery followed, long index, long historyId, String entryHash) {
         this.directory = directory;
+        this.disks = write -> write.to(directory);
         this.followed = followed;
         this.index = index;
         this.historyId = historyId;
         this.entryHash = entryHash;
+    }
+
+    interface Write {
+        void to(Path directory) throws IOException;
+    }
+
+    interface Disks {
+        void onAll(Write write) throws IOException;
+    }
+
+    /** Returns the newest of what the directories of a broker have recorded. It is written to all of them from now on. */
+    static KnownMetadata newest(List<KnownMetadata> read, Disks disks) {
+        KnownMetadata newest = Collections.max(read, Comparator.comparingLong(one -> one.index));
+        newest.disks = disks;
+        return newest;
     }
 
     static KnownMetadata read(Path directory) throws IOException {
@@ -286,13 +305,15 @@ final class KnownMetadata {
     private void store(Content content) throws IOException {
         synchronized (writing) {
             if (content.number() > stored) {
-                if (!content.hashText().isEmpty()) {
-                    new RealDisk()
-                            .replace(
-                                    directory.resolve(HASH_FILE),
-                                    content.hashText().getBytes(StandardCharsets.UTF_8));
-                }
-                new RealDisk().replace(directory.resolve(FILE), content.text().getBytes(StandardCharsets.UTF_8));
+                disks.onAll(root -> {
+                    if (!content.hashText().isEmpty()) {
+                        new RealDisk()
+                                .replace(
+                                        root.resolve(HASH_FILE),
+                                        content.hashText().getBytes(StandardCharsets.UTF_8));
+                    }
+                    new RealDisk().replace(root.resolve(FILE), content.text().getBytes(StandardCharsets.UTF_8));
+                });
                 stored = content.number();
             }
         }

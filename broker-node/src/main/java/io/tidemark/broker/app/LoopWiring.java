@@ -19,11 +19,9 @@ import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
-import io.tidemark.broker.storage.directory.LogStore;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.Removal;
-import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.TopicSettings;
-import io.tidemark.broker.storage.scrub.ReadErrors;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ReplicaSelector;
 import io.tidemark.model.PartitionId;
@@ -38,6 +36,7 @@ import java.util.Map;
 /** Runs the partitions of a broker on their loops, and serves their records. */
 final class LoopWiring implements Part {
     private static final long CLOSE_LOGS_MS = 20_000;
+    private static final String STORE_MARKS = "store the high watermarks";
     /** Shorter than the usual scrape timeout. */
     private static final long METRICS_PATIENCE_MS = 5_000;
 
@@ -62,7 +61,10 @@ final class LoopWiring implements Part {
             loops.add(new PartitionLoop(i, count, MonoClock.SYSTEM, ports));
         }
         this.partitions = new Partitions(loops);
-        for (Storage.Recovered log : storage.logs()) {
+        // With several directories, the metadata says which logs count.
+        LogDirectory only = storage.directories().only();
+        for (LogDirectory.Recovered log : only == null ? List.<LogDirectory.Recovered>of() : only.waiting()) {
+            only.take(log.found().id());
             partitions
                     .loopOf(log.found().id())
                     .recovered(log.found().id(), log.found().name(), topicDefaults, replicaSettings, log.opened());
@@ -79,27 +81,7 @@ final class LoopWiring implements Part {
                 quorum.link(),
                 threads.isrChanges()::execute);
         return new PartitionPorts(
-                threads.blocking(),
-                threads.flushes(),
-                threads.syncs(),
-                threads.readers(),
-                alter,
-                new LogStore(storage.directory(), broker.node().path(), storage.room(), this::directoryFailed),
-                quorum.failures(),
-                new ReplicationQuotas(),
-                new ReadErrors());
-    }
-
-    /**
-     * R7.23: a failed data directory ends this process. There is no other directory, and no other broker can take over
-     * the leadership of partitions that this broker cannot write while it is alive.
-     */
-    private void directoryFailed(LogName log, IOException problem) {
-        if (!broker.stopping().getAsBoolean()) {
-            broker.fatal()
-                    .accept("the data directory " + broker.node().path() + " failed, first noticed in " + log + ": "
-                            + problem);
-        }
+                storage.directories(), threads.readers(), alter, quorum.failures(), new ReplicationQuotas());
     }
 
     /**
@@ -135,16 +117,19 @@ final class LoopWiring implements Part {
         BrokerHealth health = registry.health();
         health.add(new BrokerMetrics(
                 partitions, fetches, METRICS_PATIENCE_MS, config.transactions().maxTimeoutMs()));
-        health.add(NodeFacts.PATH, new NodePage(config.directory(), publisher::image, partitions));
+        health.add(NodeFacts.PATH, new NodePage(publisher::image, partitions));
         health.add("/livez", new LoopsAlive(partitions));
         health.add(
                 "/problems", new ProblemsPage(broker.id(), publisher::image, partitions, quorum.failures()::keepsRole));
 
-        registry.jobs()
-                .writeEvery(
-                        config.replication().highWatermarkCheckpointIntervalMs(),
-                        "store the high watermarks",
-                        this::storeHighWatermarks);
+        for (DataDrive drive : storage.drives()) {
+            registry.jobs()
+                    .writeEvery(
+                            drive,
+                            config.replication().highWatermarkCheckpointIntervalMs(),
+                            STORE_MARKS,
+                            this::storeHighWatermarks);
+        }
         LagTrend trend = health.trend();
         registry.jobs()
                 .every(
@@ -153,23 +138,26 @@ final class LoopWiring implements Part {
                         () -> FollowerLag.of(partitions, trend.everyMs()).ifPresent(trend::look));
     }
 
-    private void storeHighWatermarks() throws IOException {
-        Map<PartitionId, Long> highWatermarks = hosts.highWatermarks();
+    private void storeHighWatermarks(OpenDirectory use) throws IOException {
+        Map<PartitionId, Long> highWatermarks = hosts.highWatermarks(use.directory());
         ClusterImage image = publisher.image();
         // First, so that a name in the checkpoint never vouches for the id of an earlier topic.
         if (image.index() >= 0) {
-            storage.assigned().store(image.partitionsOf(broker.id()));
+            use.gate.run(() -> use.assigned().store(image.partitionsOf(broker.id())));
         }
-        storage.directory().checkpointHighWatermarks(highWatermarks);
+        use.directory().files().checkpointHighWatermarks(highWatermarks);
     }
 
-    /** Removes the logs that the first image does not assign to this broker. */
+    /** Removes the logs that the first image does not assign to this broker. Of several directories, the keeper does. */
     @Override
     public void start() throws IOException {
         storage.known().keep();
+        if (storage.directories().only() == null) {
+            return;
+        }
+        AssignedLogs assigned = storage.drives().get(0).open().assigned();
         Removal ofOwn = quorum.history().unknownTopics();
-        publisher.removeStrays(
-                host -> host.sizeInBytes() == 0 || storage.assigned().had(host.id()) ? ofOwn : Removal.SET_ASIDE);
+        publisher.removeStrays(host -> host.sizeInBytes() == 0 || assigned.had(host.id()) ? ofOwn : Removal.SET_ASIDE);
     }
 
     @Override
@@ -180,7 +168,9 @@ final class LoopWiring implements Part {
     /** Gives up waiting for logs when no further log is closed. */
     @Override
     public void closeInOrder(Shutdown shutdown) throws IOException {
-        storeHighWatermarks();
+        for (DataDrive drive : storage.drives()) {
+            drive.writing(STORE_MARKS, this::storeHighWatermarks).run();
+        }
         shutdown.logsClosed(hosts.close(CLOSE_LOGS_MS, shutdown.left()));
     }
 

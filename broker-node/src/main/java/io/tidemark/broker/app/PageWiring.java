@@ -7,7 +7,6 @@ import io.tidemark.broker.health.SetAsideReport;
 import io.tidemark.broker.health.WarningsPage;
 import io.tidemark.broker.health.WhyPage;
 import io.tidemark.broker.partition.loop.Partitions;
-import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.config.BrokerConfig;
@@ -15,14 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Serves {@code /why} and {@code /warnings}, which combine the state of several parts. */
-record PageWiring(
-        BrokerContext broker, DiskRoom room, Partitions partitions, CoordinatorWatch coordinators, QueueWatch queues)
+record PageWiring(BrokerContext broker, Partitions partitions, CoordinatorWatch coordinators, QueueWatch queues)
         implements Part {
     @Override
     public void register(Registry registry) {
         BrokerConfig config = broker.config();
         BrokerHealth health = registry.health();
-        SetAsideReport setAside = new SetAsideReport(new SetAsideRecords(RealDisk.readOnly(), config.directory()));
+        SetAsideReport setAside = new SetAsideReport(() -> partitions.directories().serving().stream()
+                .map(one -> new SetAsideRecords(RealDisk.readOnly(), one.path()))
+                .toList());
         health.problems(setAside::problems);
         WhyPage why = new WhyPage(
                 broker.id(),
@@ -39,8 +39,7 @@ record PageWiring(
                 "/warnings",
                 new WarningsPage(
                         partitions,
-                        config.directory(),
-                        new DiskPressure(room, partitions),
+                        new DiskPressure(partitions),
                         config.replication().lagTimeMaxMs(),
                         health.session(),
                         health.trend(),

@@ -15,6 +15,7 @@ import io.tidemark.node.MonoClock;
 import io.tidemark.node.Uuids;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
 final class QuorumWiring implements Part {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumWiring.class);
     private static final long COMPARE_HISTORY_MS = 600_000;
+    private static final int LEVEL_LOOKS = 100;
+    private static final long LEVEL_LOOK_MS = 100;
 
     /** The broker, as it takes part in its registration and receives the metadata. */
     interface Member {
@@ -72,7 +75,7 @@ final class QuorumWiring implements Part {
      */
     @Override
     public void start() throws IOException, InterruptedException {
-        int level = history.requireSame();
+        int level = level();
         QuorumCommand.RegisterBroker registration = registration();
         long epoch = BrokerRegistration.register(link, registration.at(level), broker.stopping());
         // Must happen before any record is acknowledged under this epoch.
@@ -90,20 +93,31 @@ final class QuorumWiring implements Part {
     }
 
     private QuorumCommand.RegisterBroker registration() {
-        return new QuorumCommand.RegisterBroker(
+        return QuorumCommand.RegisterBroker.of(
                 broker.node().clusterId(),
                 broker.id(),
                 Uuids.random(),
-                List.of(broker.node().directoryId()),
                 member.endpoints(),
                 broker.config().rack().orElse(""),
-                storage.previousBrokerEpoch(),
-                storage.evidence(),
-                storage.nothingLost(),
-                MetadataLevel.OLDEST,
-                MetadataLevel.LATEST,
-                storage.reports(broker.id()),
-                storage.directory().state());
+                storage.found());
+    }
+
+    /** Returns the metadata level, and throws IOException if that is too low for the broker's directories. */
+    private int level() throws IOException, InterruptedException {
+        int level = history.requireSame();
+        if (!broker.config().disks().several()
+                && broker.config().disks().cordoned().isBlank()) {
+            return level;
+        }
+        // A new cluster reports level 1 until it has its first entry.
+        for (int left = LEVEL_LOOKS; level == MetadataLevel.OLDEST && left > 0; left--) {
+            TimeUnit.MILLISECONDS.sleep(LEVEL_LOOK_MS);
+            level = history.requireSame();
+        }
+        if (level < MetadataLevel.DISKS) {
+            throw new IOException(MetadataLevel.disksProblem(level));
+        }
+        return level;
     }
 
     /** In an abrupt stop, {@link Heartbeats} has closed the link before. */

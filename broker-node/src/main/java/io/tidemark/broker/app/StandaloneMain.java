@@ -38,7 +38,9 @@ public final class StandaloneMain {
             // The same file has the same warnings.
             BrokerConfig brokerConfig = BrokerConfig.from(ConfigReader.load(file));
             FileWarnings.check(file, brokerConfig.security());
-            NodeDirectory node = NodeDirectory.open(brokerConfig.directory(), brokerConfig.nodeId());
+            NodeDirectory node = brokerConfig.disks().directories().contains(controllerConfig.directory())
+                    ? NodeDirectory.open(controllerConfig.directory(), brokerConfig.nodeId())
+                    : NodeDirectory.openAny(brokerConfig);
             NodeDirectory metadata = controllerConfig.directory().equals(node.path())
                     ? node
                     : NodeDirectory.open(controllerConfig.directory(), node.nodeId(), node.clusterId());
@@ -62,7 +64,7 @@ public final class StandaloneMain {
             Runtime.getRuntime()
                     .addShutdownHook(new Thread(() -> stop(broker, controller, node, metadata), "shutdown"));
             broker.start();
-            DiskReserve.keep(node.path());
+            broker.keepReserves();
             if (metadata != node) {
                 DiskReserve.keep(metadata.path());
             }

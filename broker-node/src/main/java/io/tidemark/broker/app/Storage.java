@@ -1,245 +1,252 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.disks.Drive;
 import io.tidemark.broker.health.RecoveryProgress;
 import io.tidemark.broker.health.SlowMachine;
+import io.tidemark.broker.storage.directory.BrokenMoves;
 import io.tidemark.broker.storage.directory.DataDirectory;
-import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.directory.LogDirectories;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.RecentHighWatermarks;
-import io.tidemark.broker.storage.directory.SyncNotes;
-import io.tidemark.broker.storage.disk.BootEvidence;
-import io.tidemark.broker.storage.disk.RealDisk;
-import io.tidemark.broker.storage.disk.RocksDbIndex;
-import io.tidemark.broker.storage.io.Boot;
-import io.tidemark.broker.storage.io.Disk;
-import io.tidemark.broker.storage.log.LogSettings;
-import io.tidemark.broker.storage.log.OpenedLog;
-import io.tidemark.model.metadata.QuorumCommand.LogRef;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.broker.storage.directory.SpareFolder;
+import io.tidemark.model.metadata.DiskReport;
+import io.tidemark.node.DirectoryException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens and closes the data directory of a broker, recovers its logs, and reports how the previous run ended. */
+/** Opens and closes the data directories of a broker, and reports how their previous run ended. */
 final class Storage implements Part {
     private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
-    private static final String INDEX = "index";
     private static final long CHECKPOINT_LOGS_MS = 60_000;
-    /** The most logs that one line names. */
-    private static final int NAMED = 10;
-
-    /** A recovered log. */
-    record Recovered(DataDirectory.FoundLog found, OpenedLog opened) {}
+    /** New metadata waits this long for a slow disk, if another one has stored its position. */
+    private static final long SLOW_DISK_MS = 500;
 
     private final BrokerContext broker;
-    private final DataDirectory directory;
-    private final SyncNotes notes;
-    private final List<Recovered> logs;
-    private final String evidence;
-    private final long previousBrokerEpoch;
-    private final boolean nothingLost;
-    private final boolean synced;
-    private final DiskRoom room;
+    private final List<DataDrive> drives = new ArrayList<>();
+    private final boolean several;
+    private final LogDirectories directories;
     private final KnownMetadata known;
-    private final AssignedLogs assigned;
+    /** The last write of {@link #known} to each drive. */
+    private final Map<DataDrive, CompletableFuture<Void>> knownWrites = new HashMap<>();
 
-    private Storage(
-            BrokerContext broker,
-            DataDirectory directory,
-            SyncNotes notes,
-            AssignedLogs assigned,
-            List<Recovered> logs,
-            long previousBrokerEpoch,
-            boolean synced)
+    private volatile Consumer<Thread> onStuck = thread -> {};
+
+    /** Blocks until all logs are recovered. Of several directories, one that cannot be used stays offline (D6). */
+    Storage(BrokerContext broker, BrokerThreads threads, RecoveryProgress progress, SlowMachine machine)
             throws IOException {
         this.broker = broker;
-        this.directory = directory;
-        this.notes = notes;
-        this.logs = logs;
-        this.evidence = directory.evidence(synced);
-        this.previousBrokerEpoch = previousBrokerEpoch;
-        this.nothingLost = directory.nothingLost(synced);
-        this.synced = synced;
-        this.room = new DiskRoom(broker.config().log().reserveBytes());
-        this.known = KnownMetadata.read(broker.node().path());
-        this.assigned = assigned;
-    }
-
-    /** Recovers all logs, several at a time. Blocks until the last one is recovered. */
-    static Storage open(BrokerContext broker, RecoveryProgress progress, SlowMachine machine)
-            throws IOException, InterruptedException {
-        Path root = broker.node().path();
-        LogSettings settings = BrokerSettings.topicDefaults(broker.config()).log();
-        long start = System.nanoTime();
-        Boot boot = BootEvidence.of(root);
-        // The tiny writes of the notes must not count as the speed of the disk.
-        SyncNotes notes = new SyncNotes(new RealDisk(), root, boot);
-        Disk disk = notes.watch(new RealDisk(machine::wrote, machine::synced));
-        DataDirectory directory = DataDirectory.open(
-                disk,
-                root,
-                RocksDbIndex.open(disk, root.resolve(INDEX)),
-                boot,
-                UUID.randomUUID().toString());
-        long previousEpoch = directory.cleanBrokerEpoch().orElse(-1);
-        for (Path unknown : directory.unidentified()) {
-            LOG.warn(
-                    "{} does not name its topic (partition.metadata is missing or damaged); if this broker still has"
-                            + " a replica of the partition, it sets the folder aside and copies the replica from the"
-                            + " leader",
-                    unknown);
+        this.several = broker.config().disks().several();
+        for (Path path : broker.config().disks().directories()) {
+            drives.add(new DataDrive(broker, path, several ? threads.forDisk(drives.size()) : threads, machine));
         }
-        directory.startLoading();
-        AssignedLogs assigned = new AssignedLogs(root, directory.checkpointed());
-        List<Recovered> recovered = recoverAll(directory, assigned, settings, progress);
-        directory.allLogsOpened(settings.disk().synced());
-        List<LogRef> doubted = directory.state().doubted();
-        LOG.info(
-                "recovered {} logs in {} ms after {}{}",
-                recovered.size(),
-                (System.nanoTime() - start) / 1_000_000,
-                previousEpoch >= 0
-                        ? "a clean shutdown"
-                        : directory.sameBoot()
-                                ? "a crash of the process"
-                                : "a restart of the machine, a new mount, a failed sync or a first start",
-                doubted.isEmpty()
-                        ? ""
-                        : "; records may be missing in " + some(doubted)
-                                + ", so the controllers compare these logs with those of the other replicas");
-        return new Storage(
-                broker,
-                directory,
-                notes,
-                assigned,
-                recovered,
-                previousEpoch,
-                settings.disk().synced());
-    }
-
-    /** After a loss of power these can be nearly all logs. */
-    private static String some(List<LogRef> logs) {
-        int more = logs.size() - NAMED;
-        return more <= 0 ? logs.toString() : logs.subList(0, NAMED) + " and " + more + " more";
-    }
-
-    private static List<Recovered> recoverAll(
-            DataDirectory directory, AssignedLogs assigned, LogSettings settings, RecoveryProgress progress)
-            throws IOException, InterruptedException {
-        ExecutorService pool =
-                Executors.newFixedThreadPool(Math.max(2, Runtime.getRuntime().availableProcessors()));
+        if (several) {
+            threads.punctually(
+                    DataDrive.WATCH_MS,
+                    () -> drives.forEach(drive -> drive.watch().forEach(onStuck)));
+        }
         try {
-            List<Future<Recovered>> futures = new ArrayList<>();
-            for (DataDirectory.FoundLog found : directory.logs()) {
-                futures.add(pool.submit(() -> {
-                    Recovered log = new Recovered(found, directory.openLog(found, settings, assigned.had(found.id())));
-                    progress.oneRecovered();
-                    return log;
-                }));
-            }
-            progress.found(futures.size());
-            List<Recovered> recovered = new ArrayList<>();
-            for (Future<Recovered> future : futures) {
-                recovered.add(future.get());
-            }
-            return recovered;
-        } catch (ExecutionException e) {
-            throw new IOException("cannot recover a log: " + e.getCause().getMessage(), e.getCause());
-        } finally {
-            pool.shutdownNow();
+            this.known = KnownMetadata.newest(open(progress), this::onAllDisks);
+        } catch (IOException | RuntimeException e) {
+            threads.stop();
+            close();
+            throw e;
         }
+        this.directories = new LogDirectories(
+                drives.stream().map(Drive::directory).filter(Objects::nonNull).toList(), several);
+    }
+
+    private List<KnownMetadata> open(RecoveryProgress progress) throws IOException {
+        List<SpareFolder> spare = new CopyOnWriteArrayList<>();
+        List<KnownMetadata> positions = new CopyOnWriteArrayList<>();
+        onEach(drive -> use -> spare.addAll(drive.attach(use)));
+        Map<String, Path> ids = new HashMap<>();
+        for (DataDrive drive : usable()) {
+            Path other = ids.put(drive.open().id(), drive.path());
+            if (other != null) {
+                throw new DirectoryException(other + " and " + drive.path()
+                        + " have the same directory.id; is one a copy? Take it out of log.dirs");
+            }
+        }
+        onEach(drive -> use -> {
+            drive.recover(use, new BrokenMoves(List.copyOf(spare), false), progress);
+            positions.add(use.gate.get(() -> KnownMetadata.read(drive.path())));
+            drive.serve(use);
+        });
+        return positions;
+    }
+
+    private List<DataDrive> usable() {
+        return drives.stream().filter(DataDrive::usable).toList();
+    }
+
+    /** Runs a step on all drives at once. Throws IOException if none is left. */
+    private void onEach(Function<DataDrive, DataDrive.Use> step) throws IOException {
+        if (!several) {
+            step.apply(drives.get(0)).of(drives.get(0).open());
+            return;
+        }
+        for (CompletableFuture<Void> done :
+                usable().stream().map(drive -> drive.step(step.apply(drive))).toList()) {
+            if (done.handle((nothing, failure) -> failure).join() instanceof DirectoryException foreign) {
+                throw foreign;
+            }
+        }
+        requireOne();
+    }
+
+    private void requireOne() throws IOException {
+        if (usable().isEmpty()) {
+            throw new IOException(drives.stream()
+                    .map(drive -> drive.path() + ": " + drive.problem())
+                    .collect(Collectors.joining("; ", "no data directory is left. ", "")));
+        }
+    }
+
+    /** Any directory may be the only one that the next start can read. One call at a time. */
+    private void onAllDisks(KnownMetadata.Write write) throws IOException {
+        if (!several) {
+            write.to(drives.get(0).path());
+            return;
+        }
+        List<CompletableFuture<Void>> all = new ArrayList<>();
+        List<CompletableFuture<Void>> prompt = new ArrayList<>();
+        CompletableFuture<Void> any = new CompletableFuture<>();
+        for (DataDrive drive :
+                drives.stream().filter(one -> one.serving() != null).toList()) {
+            CompletableFuture<Void> before = knownWrites.getOrDefault(drive, CompletableFuture.completedFuture(null));
+            boolean late = !before.isDone();
+            CompletableFuture<Void> done = before.thenCompose(
+                            nothing -> drive.step(use -> use.gate.run(() -> write.to(drive.path()))))
+                    .thenRun(() -> any.complete(null))
+                    .exceptionally(failure -> null);
+            knownWrites.put(drive, done);
+            all.add(done);
+            if (!late) {
+                prompt.add(done);
+            }
+        }
+        CompletableFuture.anyOf(any, CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)))
+                .join();
+        CompletableFuture.allOf(prompt.toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, SLOW_DISK_MS, TimeUnit.MILLISECONDS)
+                .join();
+        requireOne();
     }
 
     @Override
     public void register(Registry registry) {
         Jobs jobs = registry.jobs();
-        jobs.every(
-                RecentHighWatermarks.STORE_EVERY_MS,
-                "note the recent high watermarks",
-                directory.recentHighWatermarks()::store);
+        for (DataDrive drive : drives) {
+            jobs.writeEvery(
+                    drive, RecentHighWatermarks.STORE_EVERY_MS, "note the recent high watermarks", this::storeRecent);
+            jobs.writeEvery(
+                    drive,
+                    CHECKPOINT_LOGS_MS,
+                    "store the recovery points",
+                    use -> use.directory().files().checkpointRecoveryPoints());
+        }
         jobs.writeEvery(
                 broker.config().replication().highWatermarkCheckpointIntervalMs(),
                 "store the position in the metadata log",
                 known::keep);
-        jobs.writeEvery(CHECKPOINT_LOGS_MS, "store the recovery points", directory::checkpointRecoveryPoints);
     }
 
-    /** Writes the marker of a clean shutdown, as the last step of the stop (R7.4). */
+    /** The file is dispensable, so its failure is only logged. */
+    private void storeRecent(OpenDirectory use) {
+        try {
+            use.directory().files().recentHighWatermarks().store();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Writes the markers of a clean shutdown, as the last step of the stop (R7.4). */
     @Override
     public void closeInOrder(Shutdown shutdown) throws IOException {
-        notes.close();
-        if (shutdown.clean()) {
-            known.keep();
-            directory.closeCleanly(broker.epoch().getAsLong());
-            LOG.info("shut down cleanly");
-        } else {
-            directory.close();
-            LOG.warn("shut down, but not cleanly: the next start recovers the logs");
+        try {
+            if (shutdown.clean()) {
+                known.keep();
+                drives.forEach(drive -> drive.threads.stop());
+                for (DataDrive drive : drives) {
+                    drive.writing("mark the shutdown as clean", use -> {
+                                if (use.directory().waiting().isEmpty()) {
+                                    use.directory()
+                                            .files()
+                                            .closeCleanly(broker.epoch().getAsLong());
+                                }
+                            })
+                            .run();
+                }
+            }
+            if (shutdown.clean() && drives.stream().anyMatch(drive -> drive.serving() != null)) {
+                LOG.info("shut down cleanly");
+            } else {
+                LOG.warn("shut down, but not cleanly: the next start recovers the logs");
+            }
+        } finally {
+            close();
         }
     }
 
     @Override
     public void close() {
-        notes.close();
-        directory.close();
+        drives.forEach(drive -> {
+            drive.threads.stop();
+            drive.close();
+        });
     }
 
-    DiskRoom room() {
-        return room;
+    List<DataDrive> drives() {
+        return drives;
     }
 
-    AssignedLogs assigned() {
-        return assigned;
+    LogDirectories directories() {
+        return directories;
     }
 
     KnownMetadata known() {
         return known;
     }
 
+    /** @param listener receives each thread that hangs in a disk, again and again */
+    void onStuck(Consumer<Thread> listener) {
+        onStuck = listener;
+    }
+
     /** False after a crash, since the missing replicas then matter more than latency. */
     boolean worthWarmingUp() {
-        return previousBrokerEpoch >= 0 && !logs.isEmpty();
+        return directories.serving().stream()
+                .map(LogDirectory::found)
+                .anyMatch(found ->
+                        found.previousBrokerEpoch() >= 0 && !found.logs().isEmpty());
     }
 
-    DataDirectory directory() {
-        return directory;
-    }
-
-    List<Recovered> logs() {
-        return logs;
-    }
-
-    /** {@link DataDirectory#evidence}. */
-    String evidence() {
-        return evidence;
-    }
-
-    /** R7.4: the broker epoch of the previous run if that was shut down cleanly, otherwise -1. */
-    long previousBrokerEpoch() {
-        return previousBrokerEpoch;
-    }
-
-    /** B1, rule 5: reports the content of each log. Must be called before anything is written to the logs. */
-    List<SeatReport> reports(int brokerId) {
-        return logs.stream()
-                .map(log -> log.opened().report(brokerId, log.found().id()))
+    /** What the start has found. A directory that has failed since is reported afterwards. */
+    DiskReport.All found() {
+        List<DiskReport> found = drives.stream()
+                .map(Drive::directory)
+                .filter(Objects::nonNull)
+                .map(LogDirectory::found)
                 .toList();
+        return new DiskReport.All(found, found.size() == drives.size());
     }
 
     /** {@link DataDirectory#judged}. */
     void judged(long brokerEpoch) throws IOException {
-        directory.judged(brokerEpoch, synced);
-    }
-
-    /** {@link DataDirectory#nothingLost}. */
-    boolean nothingLost() {
-        return nothingLost;
+        onEach(drive -> use -> use.judged(brokerEpoch));
     }
 }

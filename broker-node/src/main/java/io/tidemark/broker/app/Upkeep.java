@@ -1,15 +1,17 @@
 package io.tidemark.broker.app;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.broker.health.CleanerMetrics;
 import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.DiskPressure;
 import io.tidemark.broker.partition.loop.Partitions;
-import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.MonoTime;
 import io.tidemark.node.MonoClock;
+import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,51 +27,75 @@ final class Upkeep implements Part {
     private final BrokerContext broker;
     private final BrokerThreads threads;
     private final Jobs jobs;
-    private final DiskRoom room;
+    private final List<DataDrive> drives;
     private final Partitions partitions;
     private final AllHosts hosts;
     private final ClockWatch clocks;
-    private final CleanerThread cleaner;
+    private final Map<DataDrive, CleanerThread> cleaners;
     /** A clock stays wrong until an operator sets it, so the warning is logged only every ten minutes. */
     private final RateLimiter complaints = RateLimiter.create(1.0 / 600);
 
-    Upkeep(BrokerContext broker, BrokerThreads threads, Jobs jobs, DiskRoom room, LoopWiring loops, ClockWatch clocks) {
+    Upkeep(
+            BrokerContext broker,
+            BrokerThreads threads,
+            Jobs jobs,
+            List<DataDrive> drives,
+            LoopWiring loops,
+            ClockWatch clocks) {
         this.broker = broker;
         this.threads = threads;
         this.jobs = jobs;
-        this.room = room;
+        this.drives = drives;
         this.partitions = loops.partitions();
         this.hosts = loops.hosts();
         this.clocks = clocks;
-        this.cleaner = new CleanerThread(broker.config(), threads, partitions, room, broker.image(), broker.fatal());
+        this.cleaners = Maps.toMap(
+                drives,
+                drive -> new CleanerThread(
+                        broker.config(), drive.threads, partitions, drive.room, broker.image(), broker.fatal()));
     }
 
     @Override
     public void register(Registry registry) {
         BrokerConfig config = broker.config();
-        DiskPressure pressure = new DiskPressure(room, partitions);
+        DiskPressure pressure = new DiskPressure(partitions);
         registry.health().add(pressure);
         registry.health()
                 .add(new CleanerMetrics(
-                        partitions, broker.node().path(), cleaner::msSinceLook, cleaner.scrubber()::bytesRead));
+                        partitions,
+                        config.disks().directories(),
+                        () -> drives.stream()
+                                .filter(DataDrive::usable)
+                                .mapToLong(drive -> cleaners.get(drive).msSinceLook())
+                                .max()
+                                .orElse(0),
+                        () -> cleaners.values().stream()
+                                .mapToLong(one -> one.scrubber().bytesRead())
+                                .sum()));
 
         long retentionMs = config.log().retentionCheckIntervalMs();
         jobs.every(Math.min(FIRST_RETENTION_MS, retentionMs), retentionMs, "start retention", this::applyRetention);
-        DiskWatch disk = new DiskWatch(room, config.directory(), pressure, this::applyRetention);
-        jobs.every(0, DiskWatch.LOOK_MS, "measure the free disk space", disk::look);
+        for (DataDrive drive : drives) {
+            jobs.lookEvery(
+                    drive,
+                    DiskWatch.LOOK_MS,
+                    "measure the free disk space",
+                    new DiskWatch(drive.room, drive.path(), pressure, this::applyRetention)::look);
+        }
         jobs.every(config.log().producerIdExpirationCheckIntervalMs(), "expire producer ids", this::expireProducers);
     }
 
     @Override
     public void start() {
-        jobs.start(threads);
-        cleaner.start(hosts, this::soundTime);
+        jobs.start();
+        cleaners.forEach((drive, cleaner) -> cleaner.start(hosts.on(drive), this::soundTime));
     }
 
     @Override
     public void close() {
         threads.stopPeriodicWork();
-        cleaner.stop();
+        drives.forEach(drive -> drive.threads.stopPeriodicWork());
+        cleaners.values().forEach(CleanerThread::stop);
     }
 
     private void expireProducers() {

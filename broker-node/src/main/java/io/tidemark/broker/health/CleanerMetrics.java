@@ -1,8 +1,6 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.partition.LogCompaction;
 import io.tidemark.broker.partition.LogScrub;
-import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -14,6 +12,7 @@ import io.tidemark.node.MetricSource;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -25,21 +24,23 @@ public final class CleanerMetrics implements MetricSource {
     private static final long PATIENCE_MS = 5_000;
 
     private final Partitions partitions;
-    private final Path directory;
+    private final List<Path> directories;
     private final LongSupplier msSinceLook;
     private final LongSupplier scrubbedBytes;
 
     /** @param msSinceLook returns the time since the cleaner last searched for logs to compact */
-    public CleanerMetrics(Partitions partitions, Path directory, LongSupplier msSinceLook, LongSupplier scrubbedBytes) {
+    public CleanerMetrics(
+            Partitions partitions, List<Path> directories, LongSupplier msSinceLook, LongSupplier scrubbedBytes) {
         this.scrubbedBytes = scrubbedBytes;
         this.partitions = partitions;
-        this.directory = directory;
+        this.directories = directories;
         this.msSinceLook = msSinceLook;
     }
 
     @Override
     public void collect(MetricSink sink) {
-        List<CompactionStatus> logs = fromLoops(sink, CleanerMetrics::statuses);
+        List<Map.Entry<Path, CompactionStatus>> placed = fromLoops(sink, CleanerMetrics::statuses);
+        List<CompactionStatus> logs = placed.stream().map(Map.Entry::getValue).toList();
         Optional<CompactionStatus.Done> last = logs.stream()
                 .map(CompactionStatus::last)
                 .filter(Objects::nonNull)
@@ -61,12 +62,17 @@ public final class CleanerMetrics implements MetricSource {
                 manager("max-dirty-percent"),
                 100 * backlogs(logs).mapToDouble(Backlog::ratio).max().orElse(0));
         sink.gauge(manager("time-since-last-run-ms"), msSinceLook.getAsLong());
-        List<CompactionStatus> failed =
-                logs.stream().filter(log -> log.failure() != null).toList();
-        sink.gauge(manager("uncleanable-partitions-count").with("logDirectory", directory), failed.size());
-        sink.gauge(
-                manager("uncleanable-bytes").with("logDirectory", directory),
-                backlogs(failed).mapToLong(Backlog::dirtyBytes).sum());
+        for (Path directory : directories) {
+            List<CompactionStatus> failed = placed.stream()
+                    .filter(log -> log.getKey().equals(directory))
+                    .map(Map.Entry::getValue)
+                    .filter(log -> log.failure() != null)
+                    .toList();
+            sink.gauge(manager("uncleanable-partitions-count").with("logDirectory", directory), failed.size());
+            sink.gauge(
+                    manager("uncleanable-bytes").with("logDirectory", directory),
+                    backlogs(failed).mapToLong(Backlog::dirtyBytes).sum());
+        }
         scrub(sink);
     }
 
@@ -95,11 +101,11 @@ public final class CleanerMetrics implements MetricSource {
         return MetricName.of("tidemark.log", "Scrubber", name);
     }
 
-    private static List<CompactionStatus> statuses(PartitionLoop loop) {
+    private static List<Map.Entry<Path, CompactionStatus>> statuses(PartitionLoop loop) {
         return loop.hosts().stream()
-                .map(PartitionHost::compaction)
-                .filter(LogCompaction::wanted)
-                .map(LogCompaction::status)
+                .filter(host -> host.compaction().wanted())
+                .map(host ->
+                        Map.entry(host.directory().path(), host.compaction().status()))
                 .toList();
     }
 

@@ -5,10 +5,13 @@ import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.node.DiskSpace;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +24,6 @@ import java.util.stream.Collectors;
 public final class DiskPressure implements MetricSource {
     private static final int MOST_TOPICS = 3;
 
-    private final DiskRoom room;
     private final Partitions partitions;
 
     /** What the partitions of a topic take on this broker, and how long they keep it. */
@@ -42,26 +44,41 @@ public final class DiskPressure implements MetricSource {
         }
     }
 
-    public DiskPressure(DiskRoom room, Partitions partitions) {
-        this.room = room;
+    public DiskPressure(Partitions partitions) {
         this.partitions = partitions;
     }
 
+    /** One line for each disk that is nearly full. */
+    List<String> warnings() {
+        return partitions.directories().serving().stream()
+                .flatMap(one -> warning(one.path(), one.room())
+                        .or(() -> one == partitions.directories().only()
+                                ? DiskSpace.warning(one.path())
+                                : DiskSpace.warning(
+                                        one.path(),
+                                        one.room().totalBytes(),
+                                        one.room().freeBytes()))
+                        .stream())
+                .toList();
+    }
+
     /** A warning if clients' records are refused. Waits for the partition loops, so it must not be called on one. */
-    public Optional<String> warning() {
+    public Optional<String> warning(Path directory, DiskRoom room) {
         if (!room.low()) {
             return Optional.empty();
         }
-        return Optional.of("only " + size(room.freeBytes()) + " of the data disk are free, less than its reserve of "
+        return Optional.of("only " + size(room.freeBytes()) + " of the data disk"
+                + (partitions.directories().only() == null ? " " + directory : "")
+                + " are free, less than its reserve of "
                 + size(room.reserveBytes()) + " (log.dir.reserve.bytes): this broker refuses records from clients"
-                + " until there is more room. " + largest()
+                + " until there is more room. " + largest(directory)
                 + "Lower the retention of a topic or delete topics: that frees space within seconds");
     }
 
-    private String largest() {
+    private String largest(Path directory) {
         Map<String, Topic> topics = new HashMap<>();
         for (Map<String, Topic> loop :
-                OnLoops.askThoseThatTurn(partitions.loops(), DiskPressure::topics, WarningsPage.PATIENCE_MS)) {
+                OnLoops.askThoseThatTurn(partitions.loops(), one -> topics(one, directory), WarningsPage.PATIENCE_MS)) {
             if (loop != null) {
                 loop.forEach((name, topic) -> topics.merge(name, topic, Topic::and));
             }
@@ -77,10 +94,10 @@ public final class DiskPressure implements MetricSource {
                         .collect(Collectors.joining(", ", "Largest topics here: ", ". "));
     }
 
-    private static Map<String, Topic> topics(PartitionLoop loop) {
+    private static Map<String, Topic> topics(PartitionLoop loop, Path directory) {
         Map<String, Topic> topics = new HashMap<>();
         for (PartitionHost host : loop.hosts()) {
-            if (host.log() != null) {
+            if (host.log() != null && host.directory().path().equals(directory)) {
                 topics.merge(
                         host.name().topic(),
                         new Topic(host.sizeInBytes(), host.log().settings().retention()),
@@ -99,6 +116,11 @@ public final class DiskPressure implements MetricSource {
 
     @Override
     public void collect(MetricSink sink) {
+        // Of several disks, the one with the least room.
+        DiskRoom room = partitions.directories().serving().stream()
+                .map(LogDirectory::room)
+                .min(Comparator.comparingLong(one -> one.freeBytes() - one.reserveBytes()))
+                .orElseGet(() -> new DiskRoom(0));
         sink.gauge(name("FreeBytes"), room.freeBytes());
         sink.gauge(name("ReserveBytes"), room.reserveBytes());
         sink.gauge(name("RefusesClients"), room.low() ? 1 : 0);

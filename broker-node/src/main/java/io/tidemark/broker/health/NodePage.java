@@ -5,11 +5,13 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.directory.LogDirectories;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.DiskSpace;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.Page;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +20,12 @@ import java.util.function.Supplier;
 
 /** {@code /node}: {@link NodeFacts} of a broker, including the size of its logs and the progress of reassignments. */
 public final class NodePage implements Page {
-    private final Path directory;
+
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
 
-    public NodePage(Path directory, Supplier<ClusterImage> image, Partitions partitions) {
-        this.directory = directory;
+    public NodePage(Supplier<ClusterImage> image, Partitions partitions) {
+
         this.image = image;
         this.partitions = partitions;
     }
@@ -42,7 +44,14 @@ public final class NodePage implements Page {
                 .filter(Objects::nonNull)
                 .flatMap(loop -> loop.copies.stream())
                 .toList();
-        return Answer.text(200, NodeFacts.of(directory, bytes, copies).text());
+        LogDirectories directories = partitions.directories();
+        NodeFacts facts = directories.only() != null
+                ? NodeFacts.of(directories.only().path(), bytes, copies)
+                : NodeFacts.of(
+                        new DiskSpace(directories.sum(DiskRoom::totalBytes), directories.sum(DiskRoom::freeBytes)),
+                        bytes,
+                        copies);
+        return Answer.text(200, facts.text());
     }
 
     private static LoopFacts ofLoop(PartitionLoop loop, ClusterImage known) {

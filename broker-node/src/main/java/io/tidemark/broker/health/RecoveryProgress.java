@@ -9,8 +9,9 @@ public final class RecoveryProgress {
     /** The number of logs to recover; -1 until the data directory has been listed. */
     private volatile int logs = -1;
 
-    public void found(int count) {
-        logs = count;
+    /** Called once for each data directory. */
+    public synchronized void found(int count) {
+        logs = Math.max(0, logs) + count;
     }
 
     public void oneRecovered() {

@@ -7,15 +7,22 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Describes the records that this broker has set aside (B27), for {@code /problems} and {@code /why}. Reads the disk. */
-public record SetAsideReport(SetAsideRecords records) {
+public record SetAsideReport(Supplier<List<SetAsideRecords>> directories) {
 
     /**
      * Returns one line for each range. None begins with the name of its partition, because safe-to-stop would take the
      * replica for one that is out of service.
      */
     public List<String> problems() {
+        return directories.get().stream()
+                .flatMap(records -> problems(records).stream())
+                .toList();
+    }
+
+    private static List<String> problems(SetAsideRecords records) {
         try {
             return records.list().stream().map(SetAsideReport::words).toList();
         } catch (IOException e) {
@@ -32,6 +39,12 @@ public record SetAsideReport(SetAsideRecords records) {
     }
 
     private List<SetAsideRecords.Range> of(LogName log) {
+        return directories.get().stream()
+                .flatMap(records -> of(records, log).stream())
+                .toList();
+    }
+
+    private static List<SetAsideRecords.Range> of(SetAsideRecords records, LogName log) {
         try {
             return records.list().stream()
                     .filter(range -> range.log().equals(log))

@@ -5,10 +5,8 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
-import io.tidemark.node.DiskSpace;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Page;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +22,7 @@ public final class WarningsPage implements Page {
     private static final int MOST_OF_A_KIND = 5;
 
     private final Partitions partitions;
-    private final Path directory;
+
     private final DiskPressure disk;
     private final long lagLimitMs;
     private final SessionWatch session;
@@ -39,7 +37,6 @@ public final class WarningsPage implements Page {
      */
     public WarningsPage(
             Partitions partitions,
-            Path directory,
             DiskPressure disk,
             long lagLimitMs,
             SessionWatch session,
@@ -50,7 +47,7 @@ public final class WarningsPage implements Page {
         this.transactions = transactions;
         this.machine = machine;
         this.partitions = partitions;
-        this.directory = directory;
+
         this.disk = disk;
         this.lagLimitMs = lagLimitMs;
         this.session = session;
@@ -66,7 +63,7 @@ public final class WarningsPage implements Page {
         lines.addAll(trend.warnings());
         session(lines);
         clocks.warning(System.currentTimeMillis(), MonoClock.SYSTEM.now()).ifPresent(lines::add);
-        disk.warning().or(() -> DiskSpace.warning(directory)).ifPresent(lines::add);
+        lines.addAll(disk.warnings());
         return Answer.text(200, lines.isEmpty() ? "" : String.join("\n", lines) + "\n");
     }
 

@@ -124,6 +124,7 @@ record RequestScope(List<Subject> changes, Set<Subject> needs) {
                     ALTER_CONFIGS,
                     INCREMENTAL_ALTER_CONFIGS,
                     ELECT_LEADERS,
+                    ALTER_REPLICA_LOG_DIRS,
                     ALTER_PARTITION_REASSIGNMENTS -> changing(TOPICS).needing(TOPICS, RECORDS);
             case CREATE_ACLS, DELETE_ACLS, ALTER_CLIENT_QUOTAS, UPDATE_FEATURES, UNREGISTER_BROKER ->
                 changing(CLUSTER).needing();

@@ -87,7 +87,7 @@ class Append extends Work {
         if (verdict instanceof ProducerVerdict.Accept || verdict instanceof ProducerVerdict.Midway) {
             if (leaderEpoch == ANY_EPOCH
                     && !header.isControl()
-                    && partition.loop().ports().logs().room().low()) {
+                    && partition.directory().room().low()) {
                 // G2.7. Markers and the batches of coordinators are small, and consumers need them.
                 answer(ErrorCode.KAFKA_STORAGE_ERROR, -1, -1, NO_ROOM);
                 return new ReplicaEvent.ProduceRefused();

@@ -101,8 +101,7 @@ public final class DamageWatch {
                         work.fail(problem);
                     } else if (check.deviceError() != null
                             && partition
-                                    .loop()
-                                    .ports()
+                                    .directory()
                                     .readErrors()
                                     .tooMany(partition.loop().now().ms())) {
                         work.fail(check.deviceError());

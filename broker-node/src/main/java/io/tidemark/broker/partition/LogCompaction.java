@@ -47,7 +47,7 @@ public final class LogCompaction implements Cleanable {
      * @param wallClockMs the current time, or {@link SegmentLog#NO_CLOCK}
      */
     public void offerTo(Cleaner cleaner, long wallClockMs) {
-        if (!wanted()) {
+        if (!wanted() || partition.moving) {
             return;
         }
         TransactionRebuild.ifIndexLacksAny(partition, damage);
@@ -114,7 +114,7 @@ public final class LogCompaction implements Cleanable {
         Runnable refuse = () -> then.accept(false);
         onLoop(
                 () -> {
-                    if (wanted()) {
+                    if (wanted() && !partition.moving) {
                         partition.swap(segment, cleanedTo, then);
                     } else {
                         refuse.run();

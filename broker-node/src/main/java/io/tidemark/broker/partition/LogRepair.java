@@ -100,7 +100,7 @@ final class LogRepair {
         segment = segments.next();
         repair = new SegmentRepair(
                 sealed, segment, log.logStartOffset(), log.cleaned().completeFrom() > 0);
-        if (segment.size() > partition.loop().ports().logs().room().spareBytes()) {
+        if (segment.size() > partition.directory().room().spareBytes()) {
             failed(new IOException("the disk has no room for a second copy of the segment"));
         } else {
             step();

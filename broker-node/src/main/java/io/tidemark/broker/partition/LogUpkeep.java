@@ -112,7 +112,7 @@ public final class LogUpkeep {
     /** R3.27: until the files below {@code firstKept} are gone, a crash brings their records back. */
     private void deleteFiles(SegmentLog log, long firstKept) {
         WorkOrder work = partition.work();
-        work.swap(() -> log.deleteExpired(partition.loop().ports().blocking()), problem -> {
+        work.swap(() -> log.deleteExpired(partition.directory().workers().blocking()), problem -> {
             if (problem == null) {
                 work.tell(new ReplicaEvent.LogStartStored(firstKept));
             } else {

@@ -115,7 +115,9 @@ final class LogWriter {
         overdue = false;
         FlushTask task = partition.log().flushTask();
         work.flush(
-                synced() ? partition.loop().syncs() : partition.loop().ports().flushes(),
+                synced()
+                        ? partition.loop().syncs(partition.directory())
+                        : partition.directory().workers().flushes(),
                 task::run,
                 problem -> flushed(task, problem));
     }
@@ -190,7 +192,7 @@ final class LogWriter {
      */
     void settings(TopicSettings newer) {
         boolean synced = newer.log().disk().synced();
-        LogStore logs = partition.loop().ports().logs();
+        LogStore logs = partition.directory().logs();
         if (logs.synced(partition.claim()) == synced) {
             apply(newer);
         } else if (synced) {

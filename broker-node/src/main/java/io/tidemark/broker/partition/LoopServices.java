@@ -1,6 +1,7 @@
 package io.tidemark.broker.partition;
 
 import io.tidemark.broker.partition.traffic.Tally;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
@@ -23,7 +24,7 @@ public interface LoopServices {
     /** Runs {@code task} on this loop, in the order of the calls. May be called on any thread. */
     void post(Runnable task);
 
-    LogCreations creations();
+    LogCreations creations(LogDirectory directory);
 
     /** Called in a turn in which a partition may get another role or leader. */
     void rosterChanged();
@@ -48,7 +49,7 @@ public interface LoopServices {
     PartitionPorts ports();
 
     /** Runs syncs that acknowledgements wait for. Those of one turn start together, after all its writes. */
-    Executor syncs();
+    Executor syncs(LogDirectory directory);
 
     /** B25: notes a slow write. All partitions of the loop have waited for it, and are told so in the next turn. */
     void wroteSlowly(long tookMs);

@@ -8,6 +8,7 @@ import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.Claim;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.RecentHighWatermarks;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.NewSegment;
@@ -21,6 +22,7 @@ import io.tidemark.model.metadata.QuorumQuery;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +38,10 @@ final class OpenPartition {
     static final Logger LOG = LoggerFactory.getLogger(OpenPartition.class.getPackageName());
 
     private final PartitionId id;
-    private final Claim claim;
+    private volatile LogDirectory directory;
+    private volatile Claim claim;
+    /** True while the log is copied to another directory. */
+    boolean moving;
     /** As in the metadata; the folder follows. */
     private volatile LogName name;
 
@@ -65,15 +70,18 @@ final class OpenPartition {
             LogName name,
             Claim claim,
             LoopServices loop,
+            LogDirectory directory,
             TopicSettings settings,
             ReplicaSettings replicaSettings) {
         this.id = id;
         this.name = name;
         this.claim = claim;
+        this.directory = directory;
         this.loop = loop;
         this.settings = settings;
         this.replicaSettings = replicaSettings;
-        this.work = new WorkOrder(loop::post, task -> loop.ports().blocking().execute(task));
+        this.work = new WorkOrder(
+                loop::post, task -> directory().workers().blocking().execute(task));
         this.topicTally = hidden() ? new Tally() : loop.tally(name.topic());
     }
 
@@ -84,7 +92,7 @@ final class OpenPartition {
                 id, replicaSettings, log.logStartOffset(), log.logEndOffset(), opened.highWatermark(), log.epochs());
         replica.completeFrom(log.cleaned().completeFrom());
         replica.settlement(log.cleaned()::settlement);
-        recent = loop.ports().logs().recentHighWatermark(id);
+        recent = directory.logs().recentHighWatermark(id);
         replica.committedBefore(recent.offset());
         replica.firstUnstable(offset -> log.transactions().firstUnstable(offset));
         stableOffset = replica.stableOffset();
@@ -118,12 +126,26 @@ final class OpenPartition {
     void rename(LogName other) {
         name = other;
         topicTally = hidden() ? new Tally() : loop.tally(other.topic());
-        loop.ports()
-                .logs()
-                .rename(
-                        claim,
-                        other,
-                        task -> loop.post(() -> loop.ports().blocking().execute(task)));
+        followName();
+    }
+
+    private void followName() {
+        Executor blocking = directory.workers().blocking();
+        directory.logs().rename(claim, name, task -> loop.post(() -> blocking.execute(task)));
+    }
+
+    LogDirectory directory() {
+        return directory;
+    }
+
+    /** D9: the log is in that directory from now on. */
+    void movedTo(LogDirectory target, Claim there) {
+        long committed = recent.offset();
+        directory = target;
+        claim = there;
+        recent = target.logs().recentHighWatermark(id);
+        recent.moved(committed);
+        followName();
     }
 
     boolean hidden() {
@@ -202,7 +224,7 @@ final class OpenPartition {
         work.swap(swap.get()::run, problem -> {
             try {
                 if (problem == null) {
-                    log.cleaned().completed(swap.get(), loop.ports().blocking());
+                    log.cleaned().completed(swap.get(), directory.workers().blocking());
                 } else {
                     work.fail(problem);
                 }
@@ -214,7 +236,7 @@ final class OpenPartition {
 
     /** Runs a task on a reader thread. {@code then} receives on the loop what it has thrown, or null. */
     void read(WorkOrder.Blocking task, Consumer<Throwable> then) {
-        loop.ports().readers().execute(() -> {
+        directory.workers().readers().execute(() -> {
             Throwable problem = WorkOrder.problemOf(task);
             loop.post(() -> then.accept(problem));
         });

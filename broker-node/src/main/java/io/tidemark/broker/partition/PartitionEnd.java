@@ -73,16 +73,47 @@ final class PartitionEnd {
         if (work.stopped()) {
             return;
         }
-        LOG.error("[{}] failed and is out of service on this broker until it is restarted", partition.name(), problem);
-        work.stop();
-        partition.wantNothing();
-        outOfService = problem.toString();
-        loop.rosterChanged();
-        if (problem instanceof IOException disk && !(problem instanceof DamagedLogException)) {
-            loop.ports().logs().failed(partition.name(), disk);
+        boolean ofDisk = problem instanceof IOException && !(problem instanceof DamagedLogException);
+        if (!ofDisk || loop.ports().directories().only() != null) {
+            LOG.error(
+                    "[{}] failed and is out of service on this broker until it is restarted",
+                    partition.name(),
+                    problem);
+        }
+        stop(problem.toString());
+        if (ofDisk) {
+            partition.directory().logs().failed(partition.name(), (IOException) problem);
         } else if (stage == Stage.HERE) {
             report(problem);
         }
+        refuseAll();
+        if (stage == Stage.GONE) {
+            whenGone.complete(false);
+        }
+    }
+
+    /** D5: ends the partition without touching its files, because a directory has failed. */
+    void offline() {
+        if (!work.stopped()) {
+            stop("its data directory is offline");
+            refuseAll();
+        }
+        if (stage == Stage.HERE) {
+            loop.ports().failures().over(partition.id());
+        }
+        stage = Stage.GONE;
+        work.abandon();
+        whenGone.complete(true);
+    }
+
+    private void stop(String reason) {
+        work.stop();
+        partition.wantNothing();
+        outOfService = reason;
+        loop.rosterChanged();
+    }
+
+    private void refuseAll() {
         writes.refuseAll();
         transactions.refuseAll();
         writer.releaseWritten();
@@ -97,9 +128,6 @@ final class PartitionEnd {
                     loop.notifyWatchers(notify.watchers(), partition.id(), true);
                 }
             }
-        }
-        if (stage == Stage.GONE) {
-            whenGone.complete(false);
         }
     }
 
@@ -120,12 +148,12 @@ final class PartitionEnd {
     CompletableFuture<Boolean> remove(Removal removal) {
         stage = stage == Stage.GONE ? stage : Stage.REMOVED;
         loop.ports().failures().over(partition.id());
-        loop.ports().logs().leaves(partition.claim());
+        partition.directory().logs().leaves(partition.claim());
         work.add(new Leaving() {
             @Override
             public void end() {
                 SegmentLog log = partition.log();
-                work.pause(() -> loop.ports().logs().remove(partition.claim(), log, removal), () -> {
+                work.pause(() -> partition.directory().logs().remove(partition.claim(), log, removal), () -> {
                     loop.log(partition.name(), removal.inWords());
                     work.stop();
                     whenGone.complete(true);
@@ -148,7 +176,7 @@ final class PartitionEnd {
         }
         stage = Stage.GONE;
         SegmentLog log = partition.log();
-        work.last(() -> loop.ports().logs().remove(partition.claim(), log, removal), problem -> {
+        work.last(() -> partition.directory().logs().remove(partition.claim(), log, removal), problem -> {
             if (problem == null) {
                 LOG.info("[{}] {} (it was out of service)", partition.name(), removal.inWords());
             } else {

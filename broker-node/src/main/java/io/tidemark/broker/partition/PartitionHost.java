@@ -6,6 +6,7 @@ import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.Claim;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogStore;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.LogName;
@@ -13,9 +14,11 @@ import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.broker.storage.log.ProducerState;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.model.metadata.Site;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
@@ -68,6 +71,7 @@ public final class PartitionHost {
     private ReplicaEvent.MetadataChanged metadata;
 
     private CompletableFuture<Boolean> whenGone;
+    private LogMove move;
 
     private PartitionHost(OpenPartition partition) {
         this.partition = partition;
@@ -91,24 +95,31 @@ public final class PartitionHost {
             PartitionId id,
             LogName name,
             LoopServices loop,
+            LogDirectory directory,
             TopicSettings settings,
             ReplicaSettings replicaSettings,
             OpenedLog opened) {
-        PartitionHost host = new PartitionHost(
-                new OpenPartition(id, name, loop.ports().logs().found(name, id), loop, settings, replicaSettings));
+        PartitionHost host = new PartitionHost(new OpenPartition(
+                id, name, directory.logs().found(name, id), loop, directory, settings, replicaSettings));
         host.partition.opened(opened);
         return host;
     }
 
     /** Hosts a partition that is new on this broker. All work waits until its log has been created. */
     public static PartitionHost create(
-            PartitionId id, LogName name, LoopServices loop, TopicSettings settings, ReplicaSettings replicaSettings) {
-        OpenPartition partition = new OpenPartition(id, name, new Claim(name, id), loop, settings, replicaSettings);
+            PartitionId id,
+            LogName name,
+            LoopServices loop,
+            LogDirectory directory,
+            TopicSettings settings,
+            ReplicaSettings replicaSettings) {
+        OpenPartition partition =
+                new OpenPartition(id, name, new Claim(name, id), loop, directory, settings, replicaSettings);
         PartitionHost host = new PartitionHost(partition);
-        LogStore logs = loop.ports().logs();
+        LogStore logs = directory.logs();
         OpenedLog[] opened = new OpenedLog[1];
         host.work.hold();
-        LogCreations creations = loop.creations();
+        LogCreations creations = loop.creations(directory);
         WorkOrder.Blocking create = () -> {
             try {
                 opened[0] = logs.create(partition.claim(), settings.log());
@@ -127,7 +138,12 @@ public final class PartitionHost {
     /** R6.40: creates the successor of this partition, which starts with an empty log and the same metadata. */
     public PartitionHost anew() {
         PartitionHost successor = create(
-                partition.id(), partition.name(), partition.loop(), partition.settings(), partition.replicaSettings());
+                partition.id(),
+                partition.name(),
+                partition.loop(),
+                directory(),
+                partition.settings(),
+                partition.replicaSettings());
         successor.metadata(metadata, partition.settings());
         return successor;
     }
@@ -201,7 +217,7 @@ public final class PartitionHost {
 
     /** True if records of clients are refused because the disk lacks room (G2.7). */
     public boolean lacksRoom() {
-        return partition.loop().ports().logs().room().low();
+        return partition.directory().room().low();
     }
 
     /** Why this partition has failed; null if it has not. */
@@ -264,6 +280,7 @@ public final class PartitionHost {
     /** Follows a deletion or a restore of the topic at once, also while the partition waits or has failed. */
     public void name(LogName name) {
         if (!name.equals(name())) {
+            stopMoving();
             partition.rename(name);
         }
     }
@@ -302,6 +319,47 @@ public final class PartitionHost {
         work.run(() -> writer.settings(settings));
     }
 
+    // ---- directories ----
+
+    /** May be called on any thread. */
+    public LogDirectory directory() {
+        return partition.directory();
+    }
+
+    /** Begins to move the log (D9). {@code ended} runs when the log has arrived, or stays. */
+    public void moveTo(LogDirectory target, String name, Runnable ended) {
+        Check.that(move() == null && target != directory(), "a log has one move, to another directory: %s", name());
+        move = new LogMove(partition, damage, target, ended);
+        move.start(name);
+    }
+
+    /** Null unless the log is being moved. */
+    public LogMove move() {
+        move = move == null || move.hasEnded() ? null : move;
+        return move;
+    }
+
+    /** Returns false if a move can no longer be cancelled. */
+    public boolean stopMoving() {
+        return move() == null || move.cancel();
+    }
+
+    /** D2: returns true if the log is at that site and stays there. Cancels a move that leads elsewhere. */
+    public boolean keepsTo(Site site) {
+        return site.names(directory().id())
+                && (move() == null || site.names(move.target().id()) || stopMoving());
+    }
+
+    /** D5: ends the partition if it needs a directory that has failed, and returns true then. */
+    public boolean endIfOffline() {
+        boolean offline = move() != null && move.breaks() || directory().failed();
+        if (offline) {
+            stopMoving();
+            end.offline();
+        }
+        return offline;
+    }
+
     // ---- the end ----
 
     /**
@@ -311,6 +369,7 @@ public final class PartitionHost {
      * @param left called when the log was removed, or could not be removed
      */
     public void remove(Removal removal, Runnable left) {
+        stopMoving();
         whenGone = end.remove(removal).thenApply(removed -> {
             left.run();
             return removed;
@@ -327,6 +386,7 @@ public final class PartitionHost {
      * else with false.
      */
     public void close(CompletableFuture<Boolean> done) {
+        stopMoving();
         end.close(done);
     }
 

@@ -3,30 +3,34 @@ package io.tidemark.broker.partition;
 import io.tidemark.broker.controllers.AlterPartitionSender;
 import io.tidemark.broker.controllers.FailedPartitions;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
+import io.tidemark.broker.storage.directory.LogDirectories;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogStore;
-import io.tidemark.broker.storage.scrub.ReadErrors;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
  * What all partitions of a broker share outside their loops.
  *
- * @param blocking runs the blocking work that a partition pauses for
- * @param flushes runs the syncs that nothing waits for
- * @param syncs runs the syncs that acknowledgements wait for
- * @param readers runs disk reads during which the partition continues
+ * @param readers runs long work that reads no log
  */
 public record PartitionPorts(
-        Executor blocking,
-        Executor flushes,
-        Executor syncs,
+        LogDirectories directories,
         Executor readers,
         AlterPartitionSender alter,
-        LogStore logs,
         FailedPartitions failures,
-        ReplicationQuotas quotas,
-        ReadErrors readErrors) {
+        ReplicationQuotas quotas) {
+    /** For a broker with one directory. */
     public PartitionPorts(
             Executor blocking, Executor readers, AlterPartitionSender alter, LogStore logs, FailedPartitions failures) {
-        this(blocking, blocking, blocking, readers, alter, logs, failures, new ReplicationQuotas(), new ReadErrors());
+        this(
+                new LogDirectories(
+                        List.of(new LogDirectory(
+                                logs, new LogDirectory.Workers(blocking, blocking, blocking, readers))),
+                        false),
+                readers,
+                alter,
+                failures,
+                new ReplicationQuotas());
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.compaction.BatchBuilder;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogStartStore;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.SegmentLog;
@@ -289,9 +290,11 @@ public final class Turn implements WorkOrder.Owner {
     }
 
     private void storeLogStart(long logStart) {
-        LogStartStore starts = loop.ports().logs().starts();
+        LogDirectory directory = partition.directory();
+        LogStartStore starts = directory.logs().starts();
         boolean first = starts.ask(problem -> loop.post(() -> {
-            if (problem == null) {
+            // A move has stored the offset in its target.
+            if (problem == null || directory != partition.directory()) {
                 work.tell(new ReplicaEvent.LogStartStored(logStart));
             } else {
                 work.fail(problem);
@@ -300,7 +303,7 @@ public final class Turn implements WorkOrder.Owner {
         if (first) {
             loop.at(
                     loop.now().ms() + LogStartStore.GATHER_MS,
-                    () -> loop.ports().blocking().execute(starts::write));
+                    () -> directory.workers().blocking().execute(starts::write));
         }
     }
 
@@ -322,7 +325,7 @@ public final class Turn implements WorkOrder.Owner {
             work.pause(() -> log.cleaned().copies(store.settlement()), () -> null);
         } else if (effect instanceof Effect.SetAside aside) {
             work.pause(
-                    () -> loop.ports().logs().setAside(partition.claim(), log, aside.offset(), aside.reason()),
+                    () -> partition.directory().logs().setAside(partition.claim(), log, aside.offset(), aside.reason()),
                     () -> null);
         } else if (effect instanceof Effect.Truncate cut) {
             truncate(log.cleaned().completeEnd(cut.offset()), () -> log.truncateTo(cut.offset()));

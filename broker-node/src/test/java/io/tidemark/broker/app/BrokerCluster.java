@@ -76,7 +76,11 @@ public final class BrokerCluster implements AutoCloseable {
         this.own = own;
         this.quorum = quorum;
         for (int id = 1; id <= brokerCount; id++) {
-            NodeDirectory.format(directory(id), quorum.clusterId(), id, false);
+            for (String path : own.apply(id)
+                    .getOrDefault("log.dirs", directory(id).toString())
+                    .split(",")) {
+                NodeDirectory.format(Path.of(path), quorum.clusterId(), id, false);
+            }
             create(id);
         }
         startTogether();
@@ -153,7 +157,7 @@ public final class BrokerCluster implements AutoCloseable {
         properties.putAll(own.apply(id));
         BrokerConfig config = BrokerConfig.from(new ConfigReader("test", properties));
         try {
-            nodes.put(id, NodeDirectory.open(config.directory(), id));
+            nodes.put(id, NodeDirectory.openAny(config));
             Broker broker = new Broker(config, nodes.get(id), quorum.rpc(), fatal::add);
             brokers.put(id, broker);
             return broker;

@@ -11,6 +11,8 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
 import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.directory.LogDirectories;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogStartStore;
 import io.tidemark.broker.storage.directory.LogStore;
 import io.tidemark.broker.storage.log.LogName;
@@ -20,7 +22,6 @@ import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.broker.storage.log.TopicSettings;
-import io.tidemark.broker.storage.scrub.ReadErrors;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -81,15 +82,15 @@ class LogUpkeepTest {
         DataDirectory directory = DataDirectory.open(disk, ROOT, new MemoryOffsetIndex(), "boot", "run");
         directory.startLoading();
         PartitionPorts ports = new PartitionPorts(
-                this::pause,
-                flushes::add,
-                Runnable::run,
+                new LogDirectories(
+                        List.of(new LogDirectory(
+                                new LogStore(directory, ROOT, room, (log, problem) -> {}),
+                                new LogDirectory.Workers(this::pause, flushes::add, Runnable::run, Runnable::run))),
+                        false),
                 Runnable::run,
                 null,
-                new LogStore(directory, ROOT, room, (log, problem) -> {}),
                 new NotedFailures(),
-                new ReplicationQuotas(),
-                new ReadErrors());
+                new ReplicationQuotas());
         loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), ports);
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         for (int i = 0; i < PARTITIONS; i++) {

@@ -3,6 +3,7 @@ package io.tidemark.broker.sim;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -22,6 +23,13 @@ final class CareChecks {
                         before.partition(change.id()),
                         after.partition(change.id()),
                         entry.cause().kind());
+            } else if (record instanceof MetadataRecord.ReplicasPlaced placed) {
+                BrokerDisks old = before.disks().of(placed.brokerId());
+                boolean arrived = old != null
+                        && old.site(placed.partitions().get(0))
+                                .target()
+                                .equals(placed.site().directory());
+                seen.add(entry.cause().kind() + (arrived ? " arrived" : "") + (placed.renewed() ? " renewed" : ""));
             } else if (record instanceof MetadataRecord.OfUndo
                     || entry.cause().kind().equals("PurgeTopics")) {
                 seen.add(record.getClass().getSimpleName());

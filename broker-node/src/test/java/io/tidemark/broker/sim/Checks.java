@@ -96,7 +96,8 @@ final class Checks implements Controllers.Observer {
      */
     void recovered(Machine machine, DataDirectory.FoundLog log, OpenedLog opened) {
         long end = opened.log().logEndOffset();
-        machine.index()
+        machine.volume(log.directory())
+                .index
                 .newestSnapshot(log.id(), Long.MAX_VALUE)
                 .filter(snapshot -> snapshot.offset() > end)
                 .ifPresent(snapshot -> breached(new Violation(

@@ -198,7 +198,7 @@ final class CompactionChecks {
     private static void indexMatches(Machine machine, PartitionHost host, Path segment) {
         ByteBuffer file = machine.file(segment);
         long base = Long.parseLong(segment.getFileName().toString().replace(".log", ""));
-        for (IndexEntry entry : machine.index().entries(host.id(), base)) {
+        for (IndexEntry entry : machine.volume(segment).index.entries(host.id(), base)) {
             if (base < host.log().cleaned().firstDirty()
                     && (entry.position() + Long.BYTES > file.limit()
                             || file.getLong(entry.position()) != entry.offset())) {

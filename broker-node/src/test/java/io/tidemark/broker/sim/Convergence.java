@@ -34,6 +34,10 @@ final class Convergence {
             if (broker == null || !broker.active() || process == null || process.brokerEpoch() != broker.epoch()) {
                 return "broker " + id + " is not there: " + broker;
             }
+            String unrest = sim.hasDisks() ? DiskFaults.unrest(sim.machine(id), image, true) : null;
+            if (unrest != null) {
+                return "broker " + id + ": " + unrest;
+            }
         }
         if (sim.topic() == null) {
             return "no topic";

@@ -45,6 +45,7 @@ final class FaultAtlas {
                 state.elr().stream().filter(seat -> !state.waitsForFloor(seat)).forEach(seats::add);
                 seats.remove(broker);
                 seats.removeAll(suspects.keySet());
+                seats.removeIf(seat -> sim.hasDisks() && DiskFaults.unrest(sim.machine(seat), image, false) != null);
                 if (seats.isEmpty()) {
                     return false;
                 }

@@ -150,7 +150,11 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
     static Map<String, Integer> load(Machine machine, LogName name) {
         Map<String, Integer> committed = new TreeMap<>();
         Map<Long, Map<String, Integer>> pending = new HashMap<>();
-        Path directory = Path.of(name.toString());
+        Path directory = machine.volumes.stream()
+                .map(volume -> volume.root.resolve(name.toString()))
+                .filter(folder -> !machine.names(folder).isEmpty())
+                .findFirst()
+                .orElseThrow();
         for (String file : new TreeSet<>(machine.names(directory))) {
             if (!file.endsWith(".log")) {
                 continue;

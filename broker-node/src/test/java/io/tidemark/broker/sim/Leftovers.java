@@ -5,14 +5,17 @@ import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Finds what brokers still keep of partitions that were deleted or moved away: files, lines in checkpoints, index
@@ -48,12 +51,11 @@ final class Leftovers {
 
     private String found(Machine machine) {
         Set<PartitionId> ids = new HashSet<>();
-        Set<String> names = new HashSet<>();
+
         for (TopicState topic : sim.topics()) {
             for (PartitionState state : topic.partitions()) {
                 if (state.replicas().contains(machine.id())) {
                     ids.add(state.id());
-                    names.add(new LogName(topic.name(), state.id().partition()).toString());
                 }
             }
         }
@@ -63,7 +65,28 @@ final class Leftovers {
                 return found;
             }
         }
-        return found(machine, ids, names);
+        ClusterImage image = sim.controllers().newest();
+        for (Volume volume : machine.volumes) {
+            Set<PartitionId> here = ids.stream()
+                    .filter(id -> !sim.hasDisks()
+                            || image.disks()
+                                    .of(machine.id())
+                                    .site(id)
+                                    .directory()
+                                    .equals(volume.id))
+                    .collect(Collectors.toSet());
+            String found = found(
+                    machine,
+                    volume,
+                    here,
+                    here.stream()
+                            .map(id -> new LogName(image.anyTopic(id.topicId()).name(), id.partition()).toString())
+                            .collect(Collectors.toSet()));
+            if (found != null) {
+                return found + " of " + volume.root;
+            }
+        }
+        return null;
     }
 
     private static String found(PartitionLoop loop, Set<PartitionId> ids) {
@@ -88,21 +111,24 @@ final class Leftovers {
         return loop.watchers() > READERS ? loop.watchers() + " readers" : null;
     }
 
-    private String found(Machine machine, Set<PartitionId> ids, Set<String> names) {
-        for (String name : machine.names(Path.of(""))) {
+    private String found(Machine machine, Volume volume, Set<PartitionId> ids, Set<String> names) {
+        for (String name : machine.names(volume.root)) {
             // A directory without an identity may contain data that somebody misses, so brokers keep it.
-            boolean identified = machine.file(Path.of(name, METADATA_FILE)) != null;
-            if (identified && !names.contains(name) && !(sim.decays() && name.contains("-damaged"))) {
+            boolean identified = machine.file(volume.root.resolve(name).resolve(METADATA_FILE)) != null;
+            if (identified
+                    && !names.contains(name)
+                    && !mayHaveLostRecords(name)
+                    && !(sim.decays() && name.contains("-damaged"))) {
                 return "directory " + name;
             }
         }
-        for (PartitionId indexed : machine.index().logs()) {
+        for (PartitionId indexed : volume.index.logs()) {
             if (!ids.contains(indexed)) {
                 return "index entries of " + indexed;
             }
         }
         for (String checkpoint : CHECKPOINTS) {
-            String line = stale(machine.file(Path.of(checkpoint)), names);
+            String line = stale(machine.file(volume.root.resolve(checkpoint)), names);
             if (line != null) {
                 return "the line " + line + " in " + checkpoint;
             }
@@ -123,5 +149,14 @@ final class Leftovers {
             }
         }
         return null;
+    }
+
+    /** D2: an old copy stays if the log lacks its committed records, or its first one. */
+    private boolean mayHaveLostRecords(String folder) {
+        Matcher old =
+                Pattern.compile(".*\\.(\\d+)\\.(\\d+)\\.-?\\d+-(old|moved)").matcher(folder);
+        return old.matches()
+                && (sim.checks().uncleanElections() > 0
+                        || Long.parseLong(old.group(2)) == Long.parseLong(old.group(1)) + 1);
     }
 }

@@ -13,7 +13,7 @@ final class LogContent {
     private static final String SUFFIX = ".log";
 
     private final Machine machine;
-    private final PartitionHost host;
+    final PartitionHost host;
 
     /** Null unless the log is compacted. */
     private final CompactionChecks compaction;
@@ -95,7 +95,7 @@ final class LogContent {
     }
 
     private Object identity() {
-        return machine.disk().identity(Machine.ROOT.resolve(segment));
+        return machine.volume(segment).disk.identity(Machine.ROOT.resolve(segment));
     }
 
     static PartitionHistory.Batch batch(BatchHeader header, int checksum) {

@@ -3,9 +3,7 @@ package io.tidemark.broker.sim;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.broker.storage.directory.SyncNotes;
 import io.tidemark.broker.storage.io.Boot;
-import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.model.PartitionId;
@@ -17,7 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
+import java.util.Optional;
 
 /** The parts of a broker that outlive its process: disk, index, and boot of the operating system. */
 public final class Machine {
@@ -37,11 +35,7 @@ public final class Machine {
 
     private final Simulation sim;
     private final int id;
-    private final SimDisk disk;
-    /** Holds the notes of syncs, whose writes do not count as operations that faults can hit. */
-    private final SimDisk notes = new SimDisk(new Random(0));
-
-    private final MemoryOffsetIndex index = new MemoryOffsetIndex();
+    final List<Volume> volumes = new ArrayList<>();
     private final Chance chance;
     private final DiskTrouble trouble;
     private int boots = 1;
@@ -65,10 +59,30 @@ public final class Machine {
         this.sim = sim;
         this.id = id;
         this.chance = chance;
-        this.disk = new SimDisk(chance.fork().random());
         this.trouble = new DiskTrouble(this);
-        disk.faults(trouble);
-        disk.createDirectory(ROOT);
+        for (int n = 0, count = sim.hasDisks() ? chance.between(2, 3) : 1; n < count; n++) {
+            volumes.add(new Volume(
+                    this, n == 0 ? ROOT : Path.of("/disk" + n), chance.fork().random()));
+        }
+    }
+
+    /** Returns the disk with that path; the first one for a relative path. */
+    Volume volume(Path path) {
+        for (int n = 1; n < volumes.size(); n++) {
+            if (path.startsWith(volumes.get(n).root)) {
+                return volumes.get(n);
+            }
+        }
+        return volumes.get(0);
+    }
+
+    /** One disk has lost data, which the cluster learns before that disk serves again. */
+    void diskLost() {
+        powerLostAt = sim.queue().now();
+    }
+
+    boolean wasDamaged() {
+        return damagedAt >= 0;
     }
 
     public int id() {
@@ -76,11 +90,11 @@ public final class Machine {
     }
 
     SimDisk disk() {
-        return disk;
+        return volumes.get(0).disk;
     }
 
     MemoryOffsetIndex index() {
-        return index;
+        return volumes.get(0).index;
     }
 
     DiskTrouble trouble() {
@@ -93,11 +107,6 @@ public final class Machine {
 
     Boot boot() {
         return new Boot("machine " + id + " boot " + boots, "");
-    }
-
-    /** Returns the disk for a process that starts. */
-    Disk watchedDisk() throws IOException {
-        return new SyncNotes(notes, ROOT, boot()).watch(disk);
     }
 
     /** Returns the broker's process; null if it is down. */
@@ -124,8 +133,10 @@ public final class Machine {
 
     void start() {
         if (process == null) {
-            if (disk.loseUnwritten()) {
-                lostUnsynced();
+            for (Volume volume : volumes) {
+                if (volume.disk.loseUnwritten()) {
+                    lostUnsynced();
+                }
             }
             process = new Process(sim, this, ++starts, chance.fork());
             startedAt.put(process.incarnation(), sim.queue().now());
@@ -152,13 +163,15 @@ public final class Machine {
         if (kind == Crash.POWER) {
             lostUnsynced();
             boots++;
-            disk.losePower();
+            volumes.forEach(volume -> volume.disk.losePower());
         }
         // The index keeps what it had flushed, which may be more or less than what the log has kept.
-        if (chance.oneIn(2)) {
-            index.flush();
-        } else {
-            index.crash();
+        for (Volume volume : volumes) {
+            if (chance.oneIn(2)) {
+                volume.index.flush();
+            } else {
+                volume.index.crash();
+            }
         }
     }
 
@@ -181,8 +194,8 @@ public final class Machine {
 
     /** Copies the data directory as it is now. The returned task puts the copy back; no process may run then. */
     Runnable copy() {
-        Runnable files = disk.copy();
-        Runnable entries = index.copy();
+        Runnable files = disk().copy();
+        Runnable entries = index().copy();
         Map<PartitionId, Long> deleted = new HashMap<>();
         sim.checks().histories().forEach((partition, history) -> deleted.put(partition, history.deletedAt(id)));
         sim.trace().note("copied", id);
@@ -205,6 +218,10 @@ public final class Machine {
     void cutALog() {
         List<Path> logs = new ArrayList<>();
         for (String name : names(Path.of(""))) {
+            if (name.endsWith("-future")) {
+                // Nothing could show the loss before the copy is complete.
+                continue;
+            }
             names(Path.of(name)).stream()
                     .filter(file -> file.endsWith(".log"))
                     .max(Comparator.naturalOrder())
@@ -227,7 +244,7 @@ public final class Machine {
         int end = chance.of(batches) + BATCH_PREFIX;
         damagedAt = sim.queue().now();
         sim.trace().note("cut", id, log.toString(), end);
-        disk.cut(ROOT.resolve(log), end);
+        disk().cut(ROOT.resolve(log), end);
     }
 
     void pause(long micros) {
@@ -242,13 +259,13 @@ public final class Machine {
 
     /** Returns the content of a file; null if it does not exist. */
     public ByteBuffer file(Path relative) {
-        return disk.view(ROOT.resolve(relative));
+        return volume(relative).disk.view(ROOT.resolve(relative));
     }
 
     /** Returns the names in a directory; none if it does not exist. */
     public List<String> names(Path relative) {
         try {
-            return disk.list(ROOT.resolve(relative));
+            return volume(relative).disk.list(ROOT.resolve(relative));
         } catch (IOException e) {
             return List.of();
         }
@@ -256,15 +273,21 @@ public final class Machine {
 
     /** Returns the folder of a log, which follows the name of its topic a little later. */
     Path folder(PartitionHost host) {
-        Path named = Path.of(host.name().toString());
+        Path root = sim.hasDisks() ? host.directory().path() : Path.of("");
+        Path named = root.resolve(host.name().toString());
         return !sim.tended() || holds(named, host.id())
                 ? named
-                : names(Path.of("")).stream()
-                        .filter(name -> name.endsWith("-" + host.id().partition()))
-                        .map(Path::of)
-                        .filter(folder -> holds(folder, host.id()))
-                        .findFirst()
+                : folder(root, host.id(), "-" + host.id().partition())
+                        .or(() -> folder(root, host.id(), "-moved"))
                         .orElse(named);
+    }
+
+    Optional<Path> folder(Path root, PartitionId id, String end) {
+        return names(root).stream()
+                .filter(name -> name.endsWith(end) && (name + ".").contains("-" + id.partition() + "."))
+                .map(root::resolve)
+                .filter(folder -> holds(folder, id))
+                .findFirst();
     }
 
     private boolean holds(Path folder, PartitionId id) {

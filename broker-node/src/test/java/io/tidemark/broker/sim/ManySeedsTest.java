@@ -85,6 +85,26 @@ class ManySeedsTest {
         assertThat(purged).as("tombstones and markers that are gone").isGreaterThan(100);
     }
 
+    /** D2 to D11. */
+    @Test
+    void disksThatFailHangAndReturnLoseNothing() {
+        Set<String> seen = new TreeSet<>();
+        for (long seed = Mix.DISKS_FROM; seed < Mix.DISKS_FROM + SEEDS_A_BLOCK; seed++) {
+            Simulation simulation = errors.watch(seed);
+            assertThat(simulation.run(0).breach())
+                    .as("scripts/dev/sim.sh --seed %d", seed)
+                    .isNull();
+            seen.addAll(simulation.checks().care.seen);
+        }
+        assertThat(seen)
+                .contains(
+                        "ReportDisks arrived",
+                        "RegisterBroker arrived",
+                        "ReportDisks renewed",
+                        "RebuildReplicas renewed",
+                        "between the renames");
+    }
+
     /** R7.84 to R7.88, R7.110 to R7.113. */
     @Test
     void balancerAndUndoLoseNothing() {

@@ -74,6 +74,9 @@ final class MetadataChecks {
     private static void joiners(PartitionState before, PartitionState state, ClusterImage after) {
         for (int member : state.isr()) {
             BrokerState broker = after.broker(member);
+            if (after.disks().isOffline(member, state.id())) {
+                throw new Violation("D5", "member " + member + " of " + state + " is on an offline disk");
+            }
             if (before != null && !before.isr().contains(member) && (broker == null || !broker.active())) {
                 throw new Violation("joiners", "member " + member + " of " + state + " is not there: " + broker);
             }

@@ -18,6 +18,9 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
     /** From this seed on, the balancer and undo are on, and a {@link Caretaker} uses them. */
     static final long TENDED_FROM = 9_000_000_000L;
 
+    /** From this seed on, brokers also have several disks, which {@link DiskFaults} treats badly. */
+    static final long DISKS_FROM = 10_000_000_000L;
+
     /** Returns null for the seeds below {@link #FIRST_SEED}. */
     static Mix of(long seed) {
         if (seed < FIRST_SEED) {
@@ -25,7 +28,7 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
         }
         Chance chance = new Chance(seed * 0xD1B54A32D192ED03L).fork();
         if (seed >= TENDED_FROM) {
-            return chance.oneIn(8)
+            return seed < DISKS_FROM && chance.oneIn(8)
                     ? new Mix(false, false, true, false, true)
                     : new Mix(chance.oneIn(6), chance.oneIn(2), chance.oneIn(2), false, false);
         }

@@ -12,12 +12,14 @@ import io.tidemark.broker.coordinator.transaction.CoordinatorHost;
 import io.tidemark.broker.core.replica.LeaderLease;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.disks.DiskKeeper;
 import io.tidemark.broker.net.peer.FollowerFetchers;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.ReplicationQuotas;
 import io.tidemark.broker.storage.compaction.Cleaner;
 import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.directory.DiskRoom;
@@ -74,7 +76,10 @@ public final class Process {
     private final LeaderLease lease = LeaderLease.of(Controllers.SESSION_MS - Controllers.HEARTBEAT_MS);
     private final Map<ApiKeys, ApiHandler> handlers = new EnumMap<>(ApiKeys.class);
 
+    /** Null if the machine has several disks; otherwise {@link #drives} is. */
     private DataDirectory directory;
+
+    private SimDrives drives;
     private final List<SimLoop> loops = new ArrayList<>();
     private Partitions partitions;
 
@@ -126,6 +131,10 @@ public final class Process {
 
     public Machine machine() {
         return machine;
+    }
+
+    SimDrives drives() {
+        return drives;
     }
 
     boolean alive() {
@@ -233,7 +242,7 @@ public final class Process {
      * Returns an executor that stands for threads that may block: each task starts after a random delay and then runs
      * at once.
      */
-    private Executor pool(long longest) {
+    Executor pool(long longest) {
         return task -> sim.queue().after(machine.diskMicros + chance.delay(50, longest), () -> run(task, null));
     }
 
@@ -269,9 +278,9 @@ public final class Process {
         sim.operator().machineWentDown(machine);
     }
 
-    private void open() throws IOException {
-        directory =
-                DataDirectory.open(machine.watchedDisk(), Machine.ROOT, machine.index(), machine.boot(), incarnation);
+    private void recover() throws IOException {
+        directory = DataDirectory.open(
+                machine.volumes.get(0).watched(), Machine.ROOT, machine.index(), machine.boot(), incarnation);
         boolean synced = sim.profile().log().disk().synced();
         previousEpoch = directory.cleanBrokerEpoch().orElse(-1);
         directory.startLoading();
@@ -288,18 +297,29 @@ public final class Process {
         }
         nothingLost = directory.nothingLost(synced);
         sim.trace().note("recovered", id(), found.size(), "clean", previousEpoch, "lost", !nothingLost);
+    }
+
+    private void open() throws IOException {
+        if (sim.hasDisks()) {
+            drives = new SimDrives(sim, this);
+        } else {
+            recover();
+        }
+        List<DataDirectory.FoundLog> found = drives == null ? directory.logs() : List.of();
         AlterPartitionSender alter = new AlterPartitionSender(
                 id(),
                 () -> brokerEpoch,
                 sim.checks().watched(this, quorum),
                 task -> sim.queue().after(chance.delay(20, 500), () -> run(task, null)));
         failures = new OutOfServiceReports(id(), () -> brokerEpoch, this::image, quorum, sim.queue()::mono);
-        PartitionPorts ports = new PartitionPorts(
-                pool(sim.profile().slowestSyncMicros()),
-                pool(2_000),
-                alter,
-                new LogStore(directory, Machine.ROOT, new DiskRoom(0), (log, problem) -> directoryFailed()),
-                failures);
+        PartitionPorts ports = drives != null
+                ? new PartitionPorts(drives.directories, pool(2_000), alter, failures, new ReplicationQuotas())
+                : new PartitionPorts(
+                        pool(sim.profile().slowestSyncMicros()),
+                        pool(2_000),
+                        alter,
+                        new LogStore(directory, Machine.ROOT, new DiskRoom(0), (log, problem) -> directoryFailed()),
+                        failures);
         List<PartitionLoop> built = new ArrayList<>();
         for (int i = 0; i < loops.size(); i++) {
             built.add(new PartitionLoop(i, loops.size(), sim.queue()::mono, ports));
@@ -346,6 +366,9 @@ public final class Process {
             coordinators = new SimCoordinators(sim, this, partitions, quorum, chance.fork());
             handlers.putAll(coordinators.handlers());
         }
+        if (drives != null) {
+            drives.keep(quorum, partitions, chance);
+        }
         listening = true;
     }
 
@@ -360,20 +383,26 @@ public final class Process {
         if (stopping) {
             return;
         }
-        quorum.submit(new QuorumCommand.RegisterBroker(
-                        "sim",
-                        id(),
-                        incarnation,
-                        List.of("directory-" + id()),
-                        List.of(new Endpoint(SimCall.LISTENER, "sim", id())),
-                        "",
-                        previousEpoch,
-                        directory.evidence(sim.profile().log().disk().synced()),
-                        nothingLost,
-                        MetadataLevel.OLDEST,
-                        MetadataLevel.LATEST,
-                        reports,
-                        directory.state()))
+        List<Endpoint> endpoints = List.of(new Endpoint(SimCall.LISTENER, "sim", id()));
+        quorum.submit(
+                        drives != null
+                                ? QuorumCommand.RegisterBroker.of(
+                                        "sim", id(), incarnation, endpoints, "", drives.found())
+                                : new QuorumCommand.RegisterBroker(
+                                        "sim",
+                                        id(),
+                                        incarnation,
+                                        List.of("directory-" + id()),
+                                        endpoints,
+                                        "",
+                                        previousEpoch,
+                                        directory.evidence(
+                                                sim.profile().log().disk().synced()),
+                                        nothingLost,
+                                        MetadataLevel.OLDEST,
+                                        MetadataLevel.LATEST,
+                                        reports,
+                                        directory.state()))
                 .whenComplete((answer, failure) -> later(10, () -> registered(answer)));
     }
 
@@ -383,7 +412,14 @@ public final class Process {
             return;
         }
         try {
-            directory.judged(answer.brokerEpoch(), sim.profile().log().disk().synced());
+            if (drives == null) {
+                directory.judged(
+                        answer.brokerEpoch(), sim.profile().log().disk().synced());
+            } else {
+                drives.write(one -> one.files()
+                        .judged(answer.brokerEpoch(), sim.profile().log().disk().synced()));
+                every(DiskKeeper.TICK_MS, drives::tick);
+            }
         } catch (IOException e) {
             cannotStart(e);
             return;
@@ -392,11 +428,15 @@ public final class Process {
         sim.trace().note("registered", id(), brokerEpoch);
         poll();
         every(Controllers.HEARTBEAT_MS, this::beat);
-        every(STORED_MARKS_MS, this::storeMarks);
+        every(STORED_MARKS_MS, drives == null ? this::storeMarks : drives::storeMarks);
         if (sim.restoresSnapshots()) {
             every(RecentHighWatermarks.STORE_EVERY_MS, this::storeRecentMarks);
         }
-        every(STORED_POINTS_MS, this::storePoints);
+        every(
+                STORED_POINTS_MS,
+                drives == null
+                        ? this::storePoints
+                        : () -> drives.write(one -> one.files().checkpointRecoveryPoints()));
         every(Controllers.HEARTBEAT_MS, this::checkLease);
         every(RETENTION_MS, this::applyRetention);
         if (sim.compacts() || coordinators != null) {
@@ -454,6 +494,9 @@ public final class Process {
         if (image.index() >= brokerEpoch) {
             sim.trace().note("publish", id(), image.index());
             publisher.publish(image);
+            if (drives != null) {
+                drives.keeper.onImage(image);
+            }
             publishToCoordinators();
             if (!caughtUp) {
                 caughtUp = true;
@@ -669,7 +712,12 @@ public final class Process {
         }
         Map<PartitionId, Long> marks = new HashMap<>();
         hosts().forEach(host -> marks.put(host.id(), host.highWatermark()));
-        store(() -> directory.checkpointHighWatermarks(marks));
+        if (drives == null) {
+            store(() -> directory.checkpointHighWatermarks(marks));
+        } else {
+            drives.keeper.stop();
+            drives.storeMarks();
+        }
         List<CompletableFuture<Boolean>> closed = new ArrayList<>();
         loops().forEach(loop -> loop.leaving().forEach(host -> closed.add(host.whenGone())));
         for (PartitionHost host : List.copyOf(hosts())) {
@@ -677,11 +725,20 @@ public final class Process {
             closed.add(done);
             partitions.loopOf(host.id()).post(() -> host.close(done));
         }
+        if (drives != null) {
+            later(HAND_OVER_MICROS, () -> gone(false));
+        }
         CompletableFuture.allOf(closed.toArray(CompletableFuture[]::new))
                 .thenRun(() -> later(10, () -> {
                     boolean all = closed.stream().allMatch(CompletableFuture::join);
                     listening = false;
-                    if (all && brokerEpoch >= 0) {
+                    if (all && brokerEpoch >= 0 && drives != null) {
+                        drives.write(one -> {
+                            if (one.waiting().isEmpty()) {
+                                one.files().closeCleanly(brokerEpoch);
+                            }
+                        });
+                    } else if (all && brokerEpoch >= 0) {
                         store(() -> directory.closeCleanly(brokerEpoch));
                     }
                     gone(all);

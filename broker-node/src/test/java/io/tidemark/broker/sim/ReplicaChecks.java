@@ -131,7 +131,7 @@ final class ReplicaChecks {
      * turn still count.
      */
     private void failed(Process process, PartitionHost host, Before before) {
-        if (!process.machine().trouble().hasFailed() && !process.ending()) {
+        if (!process.machine().trouble().hasFailed() && !host.directory().failed() && !process.ending()) {
             throw new Violation("failed", "broker " + process.id() + " " + host.name() + " is out of service");
         }
         lastExposed(process, host, before);
@@ -144,6 +144,7 @@ final class ReplicaChecks {
         if (before != null
                 && !history.deleted()
                 && one != null
+                && (!sim.hasDisks() || one.content.host == host)
                 && one.process == process
                 && one.exposedTo < host.highWatermark()) {
             one.content.readTo(host.highWatermark());
@@ -153,6 +154,11 @@ final class ReplicaChecks {
 
     private Known content(Process process, PartitionHost host, Replica replica, PartitionHistory history) {
         Place place = new Place(process.id(), host.id());
+        if (sim.hasDisks()) {
+            // One process may have several logs of a replica, one after the other.
+            known.computeIfPresent(
+                    place, (same, one) -> one.process == process && one.content.host != host ? null : one);
+        }
         Known earlier = known.get(place);
         boolean goesOn = earlier != null
                 && earlier.process == process
@@ -415,7 +421,10 @@ final class ReplicaChecks {
             Process later = history.leader();
             Known there = known.get(new Place(later.id(), host.id()));
             PartitionHost laterHost = hostOf(later.id(), host.id());
-            if (there != null && there.process == later && laterHost != null) {
+            if (there != null
+                    && there.process == later
+                    && laterHost != null
+                    && (!sim.hasDisks() || there.content.host == laterHost && there.ledIn >= 0)) {
                 hasAll(
                         "broker " + later.id() + " in epoch " + history.leaderEpoch(),
                         there,

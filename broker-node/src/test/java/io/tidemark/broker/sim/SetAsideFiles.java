@@ -18,9 +18,13 @@ final class SetAsideFiles {
         Path ofTopic = Path.of("set-aside", topic);
         for (int broker = 1; broker <= sim.profile().brokers(); broker++) {
             Machine machine = sim.machine(broker);
-            for (String range : machine.names(ofTopic)) {
+            for (Path directory : machine.volumes.stream()
+                    .map(volume -> volume.root.resolve(ofTopic))
+                    .flatMap(folder -> machine.names(folder).stream().map(folder::resolve))
+                    .toList()) {
+                String range = directory.getFileName().toString();
                 if (range.startsWith(id.partition() + "." + id.topicId() + ".") && !range.endsWith(".tmp")) {
-                    Path directory = ofTopic.resolve(range);
+
                     directories.add("broker " + broker + " " + directory);
                     machine.names(directory).forEach(name -> read(machine.file(directory.resolve(name))));
                 }

@@ -236,6 +236,10 @@ final class Simulation {
         return mix != null && mix.snapshots();
     }
 
+    boolean hasDisks() {
+        return seed >= Mix.DISKS_FROM;
+    }
+
     boolean tended() {
         return seed >= Mix.TENDED_FROM;
     }
@@ -349,6 +353,9 @@ final class Simulation {
         operator.begin();
         if (tended()) {
             new Caretaker(this, chance.fork()).begin();
+        }
+        if (hasDisks()) {
+            new DiskFaults(this, chance.fork(), seed % 2 == 1).step();
         }
         if (slows()) {
             new SlowMachines(this, chance.fork()).next();

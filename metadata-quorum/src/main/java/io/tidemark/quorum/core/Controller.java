@@ -35,7 +35,8 @@ public final class Controller {
         if (refusal != null) {
             return Decision.nothing(refusal, Causes.controller(kind(command), "the request is invalid"));
         }
-        return UncleanRecovery.told(pending, command, decided(pending, command, context));
+        return DiskPlacement.placed(
+                pending, UncleanRecovery.told(pending, command, decided(pending, command, context)), context.now());
     }
 
     private static Decision decided(ClusterImage pending, QuorumCommand command, DecideContext context) {
@@ -90,6 +91,10 @@ public final class Controller {
             return FeatureLevels.decide(pending, raise);
         } else if (command instanceof QuorumCommand.ReportOutOfService report) {
             return ReplicaFailures.decide(pending, report, context);
+        } else if (command instanceof QuorumCommand.ReportDisks disks) {
+            return DiskChanges.decide(pending, disks, context, EntryBound.USUAL);
+        } else if (command instanceof QuorumCommand.RebuildReplicas rebuild) {
+            return DiskPlacement.rebuild(pending, rebuild, context);
         } else if (command instanceof QuorumCommand.RenewReplica renew) {
             return ReplicaRenewal.decide(pending, renew, context.outOfService());
         } else if (command instanceof AllocateProducerIds allocate) {

@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The outcome of one command. Records, reply and cause are the content of one entry of the metadata log.
@@ -49,6 +50,11 @@ public record Decision(
 
     static Decision refused(ErrorCode error, String message, MetadataEntry.Cause cause) {
         return nothing(new QuorumReply.Refused(error, message), cause);
+    }
+
+    Decision followedBy(List<MetadataRecord> more) {
+        return new Decision(
+                Stream.concat(records.stream(), more.stream()).toList(), reply, cause, isolated, electionsOwed);
     }
 
     Decision owingElections(boolean owed) {

@@ -25,6 +25,8 @@ import java.util.Set;
  *
  * A record that breaks every replica that reads or appends it would take out one replica after the other. So the second
  * replica to fail keeps its role, and those that fail after it keep theirs.
+ *
+ * <p>A replica in an offline directory is barred like one that is out (D5); the image knows these.
  */
 public final class OutOfService {
     public static final OutOfService NONE = new OutOfService(Map.of());
@@ -108,12 +110,13 @@ public final class OutOfService {
     /** True if that replica must not join the ISR. */
     boolean barsFromIsr(ClusterImage image, PartitionId id, int broker) {
         Failure failure = failure(image, id, broker);
-        return failure != null && !failure.kept();
+        return failure != null && !failure.kept() || image.disks().isOffline(broker, id);
     }
 
     /** True if that replica must not lead. A leader that keeps its role may go on leading. */
     boolean barsFromLeading(ClusterImage image, PartitionState state, int broker) {
         Failure failure = failure(image, state.id(), broker);
-        return failure != null && !(failure.kept() && state.leader() == broker);
+        return failure != null && !(failure.kept() && state.leader() == broker)
+                || image.disks().isOffline(broker, state.id());
     }
 }

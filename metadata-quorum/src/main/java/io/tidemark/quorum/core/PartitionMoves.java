@@ -4,8 +4,10 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /**
  * Builds the partition changes that follow when a broker goes or returns: at most one per partition, in partition
@@ -72,21 +75,33 @@ final class PartitionMoves {
         Modes modes = new Modes(image);
         List<PartitionChanged> changes = new ArrayList<>();
         for (PartitionId id : heldBy(image, Set.of(broker))) {
-            PartitionState state = image.partition(id);
-            boolean seated = state.isr().contains(broker) || state.elr().contains(broker);
-            if (!seated && state.report(broker) == null) {
-                continue;
-            }
-            boolean intact = logs.intact(id, state.floor());
-            if (!intact || state.report(broker) != null || state.isr().contains(broker)) {
-                new PartitionChange(state, acceptableWithout(image, outOfService, state, Set.of(broker)))
-                        .returned(logs.report(id), intact)
-                        .mode(modes.of(id))
-                        .build()
-                        .ifPresent(changes::add);
-            }
+            returned(image, outOfService, logs.report(id), floor -> logs.intact(id, floor), modes.of(id))
+                    .ifPresent(changes::add);
         }
         return changes;
+    }
+
+    /** The same for one replica. */
+    static Optional<PartitionChanged> returned(
+            ClusterImage image,
+            OutOfService outOfService,
+            SeatReport log,
+            Predicate<Floor> isIntact,
+            LeaderElection.Mode mode) {
+        int broker = log.brokerId();
+        PartitionState state = image.partition(log.partition());
+        boolean seated = state.isr().contains(broker) || state.elr().contains(broker);
+        if (!seated && state.report(broker) == null) {
+            return Optional.empty();
+        }
+        boolean intact = isIntact.test(state.floor());
+        if (intact && state.report(broker) == null && !state.isr().contains(broker)) {
+            return Optional.empty();
+        }
+        return new PartitionChange(state, acceptableWithout(image, outOfService, state, Set.of(broker)))
+                .returned(log, intact)
+                .mode(mode)
+                .build();
     }
 
     /**

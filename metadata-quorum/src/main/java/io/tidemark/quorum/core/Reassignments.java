@@ -84,6 +84,8 @@ final class Reassignments {
         for (int replica : target) {
             if (image.broker(replica) == null) {
                 return ReplicaLists.invalid("broker " + replica + " is not registered");
+            } else if (image.disks().isCordoned(replica) && !state.replicas().contains(replica)) {
+                return ReplicaLists.cordoned(replica);
             }
         }
         return allowReplicationFactorChange || target.size() == state.targetReplicas()

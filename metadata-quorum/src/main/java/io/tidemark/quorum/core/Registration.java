@@ -1,9 +1,12 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.BrokerRegistered;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
@@ -11,7 +14,9 @@ import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
@@ -59,7 +64,17 @@ final class Registration {
                             + command.maxLevel(),
                     command);
         }
-        return same ? amended(old, command) : registered(image, old, command, context.outOfService(), most);
+        if (same) {
+            return amended(old, command);
+        } else if (command.disks().disks().isEmpty() && image.disks().of(command.brokerId()) == null) {
+            ReturnedLogs logs = new ReturnedLogs(image, old, command);
+            List<PartitionChanged> changes =
+                    PartitionMoves.returned(image, context.outOfService(), command.brokerId(), logs);
+            return registered(command, changes, List.of(), logs.reason(), most);
+        }
+        return image.level() < MetadataLevel.DISKS
+                ? refused(ErrorCode.UNSUPPORTED_VERSION, MetadataLevel.disksProblem(image.level()), command)
+                : withDisks(image, old, command, context, most);
     }
 
     /** Returns why the registered incarnation must be assumed to be alive, or null if it need not be (B5). */
@@ -83,16 +98,45 @@ final class Registration {
                 records, new QuorumReply.Registered(old.epoch()), cause(command, old.epoch(), "same incarnation"));
     }
 
+    /** D1: judges each directory by itself. */
+    private static Decision withDisks(
+            ClusterImage image, BrokerState old, RegisterBroker command, DecideContext context, EntryBound most) {
+        BrokerDisks before = old == null
+                ? BrokerDisks.only(command.brokerId(), command.directoryIds().get(0), "")
+                : image.disks().of(old);
+        BrokerDisks after = DiskChanges.registered(before, command);
+        Map<String, ReturnedLogs> opened = new LinkedHashMap<>();
+        for (DiskReport told : command.everyDisk()) {
+            String id = told.disk().id();
+            String evidence = old != null && before.isOnline(id)
+                    ? ReturnedLogs.evidence(image, old.epoch(), before.disk(id).evidence(), told)
+                    : null;
+            opened.put(id, new ReturnedLogs(image, command.brokerId(), told, evidence));
+        }
+        ReplicaSites sites = new ReplicaSites(image, context, before, after, opened).registered();
+        List<String> words = new ArrayList<>();
+        after.disks()
+                .forEach(disk -> words.add(disk.name() + ": "
+                        + (disk.online() ? opened.get(disk.id()).reason() : "offline")));
+        before.disks().stream()
+                .filter(disk -> after.disk(disk.id()) == null)
+                .forEach(disk -> words.add("the former " + disk.name() + " is gone"));
+        return registered(command, sites.changes(), sites.records(), String.join("; ", words), most);
+    }
+
     private static Decision registered(
-            ClusterImage image, BrokerState old, RegisterBroker command, OutOfService outOfService, EntryBound most) {
-        ReturnedLogs logs = new ReturnedLogs(image, old, command);
-        List<PartitionChanged> changes = PartitionMoves.returned(image, outOfService, command.brokerId(), logs);
-        String reason = logs.reason();
+            RegisterBroker command,
+            List<PartitionChanged> changes,
+            List<MetadataRecord> ofDisks,
+            String ofLogs,
+            EntryBound most) {
+        String reason = "new incarnation, " + ofLogs;
         List<PartitionChanged> part = most.first(changes);
         if (part.size() < changes.size()) {
             return Decision.firstPart(part, changes.size(), cause(command, -1, reason));
         }
         List<MetadataRecord> records = new ArrayList<>(changes);
+        records.addAll(ofDisks);
         records.add(record(command, BrokerRegistered.THIS_INDEX, true));
         return Decision.of(
                 records, new QuorumReply.Registered(BrokerRegistered.THIS_INDEX), cause(command, -1, reason));

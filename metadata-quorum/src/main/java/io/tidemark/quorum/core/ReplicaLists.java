@@ -43,6 +43,8 @@ final class ReplicaLists {
             for (int replica : replicas) {
                 if (image.broker(replica) == null) {
                     return invalid("broker " + replica + " is not registered");
+                } else if (image.disks().isCordoned(replica)) {
+                    return cordoned(replica);
                 }
             }
             if (replicas.stream().noneMatch(replica -> PartitionMoves.active(image, replica))) {
@@ -59,6 +61,10 @@ final class ReplicaLists {
                 .toList();
         return PartitionState.created(id, replicas, isr, isr.get(0))
                 .withPlacing(byClient ? Placing.byClient(image.level()) : Placing.FREE);
+    }
+
+    static Problem cordoned(int broker) {
+        return invalid("all log directories of broker " + broker + " are cordoned; change its cordoned.log.dirs");
     }
 
     static Problem invalid(String message) {

@@ -79,7 +79,9 @@ final class ReplicaPlacement {
         TreeMap<Integer, BrokerState> inOrder = new TreeMap<>();
         image.brokers().forEach(inOrder::put);
         for (BrokerState broker : inOrder.values()) {
-            if ((broker.fenced() || !broker.shuttingDown()) && !avoided.test(broker.id())) {
+            if ((broker.fenced() || !broker.shuttingDown())
+                    && !avoided.test(broker.id())
+                    && !image.disks().isCordoned(broker.id())) {
                 Rack rack = racks.computeIfAbsent(broker.rack(), name -> new Rack());
                 (broker.fenced() ? rack.fenced : rack.unfenced).add(broker.id());
             }

@@ -4,6 +4,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -43,33 +44,50 @@ final class ReturnedLogs {
     private final Set<LogRef> doubted;
     private final Set<String> missing = new TreeSet<>();
 
+    /** For a broker that has never had several directories. */
     ReturnedLogs(ClusterImage image, BrokerState old, RegisterBroker command) {
-        this.image = image;
-        this.brokerId = command.brokerId();
-        this.evidence =
-                old == null || !Registration.sharesDirectory(old, command) ? null : evidence(image, old, command);
-        this.doubted = new HashSet<>(command.directory().doubted());
-        command.reports().forEach(report -> reports.put(report.partition(), report));
+        this(
+                image,
+                command.brokerId(),
+                command.everyDisk().get(0),
+                old == null || !Registration.sharesDirectory(old, command)
+                        ? null
+                        : evidence(
+                                image,
+                                old.epoch(),
+                                command.directoryIds().containsAll(old.directoryIds()) ? old.bootEvidence() : "",
+                                command.everyDisk().get(0)));
     }
 
-    private static String evidence(ClusterImage image, BrokerState old, RegisterBroker command) {
-        if (command.previousBrokerEpoch() == old.epoch()) {
+    /** @param evidence why the directory is trusted; null if it is not */
+    ReturnedLogs(ClusterImage image, int brokerId, DiskReport disk, String evidence) {
+        this.image = image;
+        this.brokerId = brokerId;
+        this.evidence = evidence;
+        this.doubted = new HashSet<>(disk.doubts().doubted());
+        disk.logs().forEach(report -> reports.put(report.partition(), report));
+    }
+
+    /** Returns why a directory that was online under that epoch and boot evidence is trusted; null if it is not. */
+    static String evidence(ClusterImage image, long epoch, String registered, DiskReport told) {
+        if (told.previousBrokerEpoch() == epoch) {
             return "clean shutdown";
         }
-        String boot = command.bootEvidence();
-        boolean same = !boot.isEmpty() && since(boot).equals(since(old.bootEvidence()));
-        boolean olderCopy = image.level() >= MetadataLevel.EVIDENCE_PER_LOG
-                && command.directory().lastEpoch() != old.epoch();
-        if (!same
-                || olderCopy
-                || !command.nothingCut()
-                || !command.directoryIds().containsAll(old.directoryIds())) {
+        String boot = told.disk().evidence();
+        boolean same = !boot.isEmpty() && since(boot).equals(since(registered));
+        boolean olderCopy =
+                image.level() >= MetadataLevel.EVIDENCE_PER_LOG && told.doubts().lastEpoch() != epoch;
+        if (!same || olderCopy || !told.nothingCut()) {
             return null;
         }
         if (boot.startsWith(RegisterBroker.SYNCED)) {
             return "everything that it acknowledged was synced";
         }
-        return boot.equals(old.bootEvidence()) ? "same boot and nothing truncated" : ONLY_SYNCED;
+        return boot.equals(registered) ? "same boot and nothing truncated" : ONLY_SYNCED;
+    }
+
+    boolean has(PartitionId id) {
+        return reports.containsKey(id);
     }
 
     /** The run since which the broker knows of every loss. */
@@ -100,13 +118,13 @@ final class ReturnedLogs {
     /** Returns the reason for the metadata log. Call this after {@link #intact} was called for all partitions. */
     String reason() {
         if (evidence == null) {
-            return "new incarnation, logs possibly incomplete";
+            return "logs possibly incomplete";
         }
-        String all = "new incarnation, " + evidence;
+
         if (missing.isEmpty() || evidence.equals(ONLY_SYNCED)) {
-            return all;
+            return evidence;
         }
-        return all + ", but records are missing in "
+        return evidence + ", but records are missing in "
                 + String.join(", ", missing.stream().limit(TOLD).toList())
                 + (missing.size() > TOLD ? " and " + (missing.size() - TOLD) + " more" : "");
     }

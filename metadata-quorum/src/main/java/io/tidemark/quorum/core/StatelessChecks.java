@@ -36,6 +36,8 @@ public final class StatelessChecks {
             return rows(TopicRows.of(grow));
         } else if (command instanceof QuorumCommand.RegisterBroker register) {
             return refusal(registration(register, settings));
+        } else if (command instanceof QuorumCommand.ReportDisks report) {
+            return refusal(DiskChanges.problem(report.brokerId(), report.disks()));
         } else if (command instanceof QuorumCommand.AlterPartition alter) {
             return refusal(alteration(alter));
         } else if (command instanceof QuorumCommand.FenceBrokers fence) {
@@ -100,7 +102,7 @@ public final class StatelessChecks {
                         "a broker must report its own logs, with a start and an end each");
             }
         }
-        return null;
+        return DiskChanges.problem(command.brokerId(), command.everyDisk());
     }
 
     private static Problem alteration(QuorumCommand.AlterPartition command) {

@@ -129,7 +129,7 @@ final class UncleanRecovery {
         List<SeatReport> reports = new ArrayList<>(before.unproven());
         if (command instanceof QuorumCommand.RegisterBroker register) {
             reports.removeIf(report -> report.brokerId() == register.brokerId());
-            register.reports().stream()
+            register.everyLog().stream()
                     .filter(report -> report.partition().equals(before.id()))
                     .forEach(reports::add);
         }

@@ -36,6 +36,8 @@ final class RecordFields {
             fields.put("topicId", deleted.topicId().toString());
         } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
             undo(fields, ofUndo, names);
+        } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
+            fields.put("broker", ofDisks.brokerId());
         } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
             fields.put("broker", retirement.brokerId());
             fields.put("retiring", retirement.retiring());

@@ -9,13 +9,11 @@ import io.tidemark.model.codec.proto.BrokerRefP;
 import io.tidemark.model.codec.proto.CreatePartitionsP;
 import io.tidemark.model.codec.proto.CreateTopicsP;
 import io.tidemark.model.codec.proto.DeleteTopicsP;
-import io.tidemark.model.codec.proto.DirectoryStateP;
 import io.tidemark.model.codec.proto.DoneP;
 import io.tidemark.model.codec.proto.FailedReplicaP;
 import io.tidemark.model.codec.proto.FenceBrokersP;
 import io.tidemark.model.codec.proto.GrowthP;
 import io.tidemark.model.codec.proto.IsrProposalP;
-import io.tidemark.model.codec.proto.LogRefP;
 import io.tidemark.model.codec.proto.NewTopicP;
 import io.tidemark.model.codec.proto.ProducerIdsP;
 import io.tidemark.model.codec.proto.QuorumCommandP;
@@ -31,6 +29,7 @@ import io.tidemark.model.codec.proto.TopicResultsP;
 import io.tidemark.model.codec.proto.UnpinP;
 import io.tidemark.model.codec.proto.UnregisterBrokerP;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
@@ -150,6 +149,10 @@ public final class CommandCodec {
                     UnregisterBrokerP.newBuilder().setBroker(gone.brokerId()).setClient(gone.client()));
         } else if (command instanceof QuorumCommand.ReportOutOfService report) {
             builder.setReportOutOfService(of(report));
+        } else if (command instanceof QuorumCommand.ReportDisks disks) {
+            builder.setReportDisks(DiskCodec.of(disks));
+        } else if (command instanceof QuorumCommand.RebuildReplicas rebuild) {
+            builder.setRebuildReplicas(DiskCodec.of(rebuild));
         } else if (command instanceof QuorumCommand.RenewReplica renew) {
             builder.setRenewReplica(RenewReplicaP.newBuilder()
                     .setBroker(
@@ -210,6 +213,8 @@ public final class CommandCodec {
                 new QuorumCommand.UnregisterBroker(
                         command.getUnregisterBroker().getBroker(),
                         command.getUnregisterBroker().getClient());
+            case REPORT_DISKS -> DiskCodec.command(command.getReportDisks());
+            case REBUILD_REPLICAS -> DiskCodec.command(command.getRebuildReplicas());
             case RENEW_REPLICA ->
                 new QuorumCommand.RenewReplica(
                         command.getRenewReplica().getBroker().getBroker(),
@@ -243,14 +248,10 @@ public final class CommandCodec {
                 .setNothingCut(register.nothingCut());
         register.reports().forEach(report -> builder.addReports(Protos.of(report)));
         if (!register.directory().equals(DirectoryState.UNKNOWN)) {
-            DirectoryStateP.Builder directory = DirectoryStateP.newBuilder()
-                    .setLastEpoch(register.directory().lastEpoch());
-            register.directory()
-                    .doubted()
-                    .forEach(log -> directory.addDoubted(
-                            LogRefP.newBuilder().setTopic(log.topic()).setPartition(log.partition())));
-            builder.setDirectory(directory);
+            builder.setDirectory(DiskCodec.of(register.directory()));
         }
+        builder.addAllDisks(DiskCodec.of(register.disks().disks()))
+                .setDisksMissing(!register.disks().complete());
         return builder.build();
     }
 
@@ -271,15 +272,8 @@ public final class CommandCodec {
                 broker.minLevel(),
                 broker.maxLevel(),
                 reports,
-                register.hasDirectory() ? directory(register.getDirectory()) : DirectoryState.UNKNOWN);
-    }
-
-    private static DirectoryState directory(DirectoryStateP directory) {
-        return new DirectoryState(
-                directory.getLastEpoch(),
-                directory.getDoubtedList().stream()
-                        .map(log -> new QuorumCommand.LogRef(log.getTopic(), log.getPartition()))
-                        .toList());
+                register.hasDirectory() ? DiskCodec.doubts(register.getDirectory()) : DirectoryState.UNKNOWN,
+                new DiskReport.All(DiskCodec.reports(register.getDisksList()), !register.getDisksMissing()));
     }
 
     private static CreateTopicsP of(QuorumCommand.CreateTopics create) {

@@ -129,6 +129,8 @@ public final class RecordCodec {
                     .setNextProducerId(allocated.nextProducerId()));
         } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
             builder.setUndo(UndoCodec.of(ofUndo));
+        } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
+            builder.setDisks(DiskCodec.of(ofDisks));
         } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
             builder.setBrokerRetiring(
                     RetirementP.newBuilder().setBroker(retirement.brokerId()).setRetiring(retirement.retiring()));
@@ -177,6 +179,7 @@ public final class RecordCodec {
                         record.getProducerIdsAllocated().getBroker(),
                         record.getProducerIdsAllocated().getEpoch(),
                         record.getProducerIdsAllocated().getNextProducerId());
+            case DISKS -> DiskCodec.record(record.getDisks());
             case UNDO -> UndoCodec.record(record.getUndo());
             case BROKER_RETIRING ->
                 new MetadataRecord.BrokerRetiring(

@@ -61,6 +61,7 @@ public final class SnapshotCodec {
                 .forEach(id ->
                         builder.addSavedOffsets(UndoCodec.of(id, image.undo().offsets(id))));
         image.retiring().forEach(builder::addRetiring);
+        image.disks().asRecords(record -> builder.addDisks(DiskCodec.of(record)));
         image.access().asRecords(record -> builder.addAccess(AccessCodec.of(record)));
         return builder.build();
     }
@@ -96,6 +97,7 @@ public final class SnapshotCodec {
         snapshot.getDeletionsList().forEach(deletion -> builder.restore(UndoCodec.deletion(deletion)));
         snapshot.getSavedOffsetsList().forEach(saved -> builder.restore(UndoCodec.saved(saved)));
         snapshot.getRetiringList().forEach(builder::restoreRetiring);
+        snapshot.getDisksList().forEach(record -> builder.restore(DiskCodec.record(record)));
         snapshot.getAccessList().forEach(record -> builder.restoreAccess(AccessCodec.record(record)));
         return builder.build();
     }

@@ -11,6 +11,7 @@ import io.tidemark.model.codec.proto.QuorumCommandP;
 import io.tidemark.model.codec.proto.QuorumQueryP;
 import io.tidemark.model.codec.proto.RegisterBrokerP;
 import io.tidemark.model.codec.proto.RenewReplicaP;
+import io.tidemark.model.codec.proto.ReportDisksP;
 import io.tidemark.model.codec.proto.ReportOutOfServiceP;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,6 +32,8 @@ public final class SpeakingBroker {
             List.of(AlterPartitionP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.REPORT_OUT_OF_SERVICE_FIELD_NUMBER,
             List.of(ReportOutOfServiceP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
+            QuorumCommandP.REPORT_DISKS_FIELD_NUMBER,
+            List.of(ReportDisksP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.RENEW_REPLICA_FIELD_NUMBER,
             List.of(RenewReplicaP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.ALLOCATE_PRODUCER_IDS_FIELD_NUMBER,

@@ -2,6 +2,7 @@ package io.tidemark.model.metadata;
 
 import io.tidemark.config.AddressCounts;
 import io.tidemark.config.CleanerConfig;
+import io.tidemark.config.DiskConfig;
 import io.tidemark.config.GroupKeys;
 import io.tidemark.config.KafkaKeys;
 import io.tidemark.config.Key;
@@ -77,7 +78,11 @@ public final class BrokerKeys {
         } else if (GroupKeys.DYNAMIC.contains(key)) {
             return !key.endsWith(".enable") || value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false");
         }
-        if (!OWN.get(key).choices().isEmpty()) {
+        if (key.equals(DiskConfig.CORDONED)) {
+            return true;
+        } else if (key.equals(DiskConfig.BALANCE)) {
+            return value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false");
+        } else if (!OWN.get(key).choices().isEmpty()) {
             return OWN.get(key).choices().contains(value);
         }
         Key.Range range = OWN.get(key).range();

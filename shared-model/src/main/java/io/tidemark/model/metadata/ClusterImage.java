@@ -42,6 +42,7 @@ public final class ClusterImage {
             PersistentHashMap.empty(),
             UndoState.EMPTY,
             PersistentHashSet.empty(),
+            ClusterDisks.EMPTY,
             0);
 
     private final long index;
@@ -71,6 +72,7 @@ public final class ClusterImage {
 
     private final UndoState undo;
     private final ImSet<Integer> retiring;
+    private final ClusterDisks disks;
     /** Sum of the digests of all brokers, topics, partitions, configuration values and levels of other features. */
     private final long valueDigest;
 
@@ -93,6 +95,7 @@ public final class ClusterImage {
             ImMap<TopicId, TopicState> hidden,
             UndoState undo,
             ImSet<Integer> retiring,
+            ClusterDisks disks,
             long valueDigest) {
         this.index = index;
         this.tip = tip;
@@ -112,6 +115,7 @@ public final class ClusterImage {
         this.hidden = hidden;
         this.undo = undo;
         this.retiring = retiring;
+        this.disks = disks;
         this.valueDigest = valueDigest;
     }
 
@@ -150,6 +154,7 @@ public final class ClusterImage {
                 EMPTY.hidden,
                 EMPTY.undo,
                 retiring,
+                EMPTY.disks,
                 0);
     }
 
@@ -162,6 +167,7 @@ public final class ClusterImage {
                 && hidden == earlier.hidden
                 && undo == earlier.undo
                 && retiring == earlier.retiring
+                && disks == earlier.disks
                 && level == earlier.level
                 && featureLevels == earlier.featureLevels;
     }
@@ -215,6 +221,7 @@ public final class ClusterImage {
         return valueDigest
                 + access.digest()
                 + undo.digest()
+                + disks.digest()
                 + StateDigest.of("tip", tip)
                 + StateDigest.of("level", level)
                 + (historyId == 0 ? 0 : StateDigest.of("history", historyId))
@@ -269,6 +276,10 @@ public final class ClusterImage {
 
     public UndoState undo() {
         return undo;
+    }
+
+    public ClusterDisks disks() {
+        return disks;
     }
 
     /** The brokers that the balancer empties. */

@@ -31,6 +31,7 @@ public final class ImageBuilder {
     private ImMap<TopicId, TopicState> hidden;
     private UndoState undo;
     private ImSet<Integer> retiring;
+    private ClusterDisks disks;
     private long valueDigest;
 
     public ImageBuilder(ClusterImage image, long index) {
@@ -52,6 +53,7 @@ public final class ImageBuilder {
         this.hidden = image.hiddenMap();
         this.undo = image.undo();
         this.retiring = image.retiring();
+        this.disks = image.disks();
         this.valueDigest = image.valueDigest();
     }
 
@@ -81,6 +83,7 @@ public final class ImageBuilder {
                 hidden,
                 undo,
                 retiring,
+                disks,
                 valueDigest);
     }
 
@@ -129,6 +132,10 @@ public final class ImageBuilder {
         undo = undo.with(saved);
     }
 
+    public void restore(MetadataRecord.OfDisks record) {
+        disks = disks.with(record);
+    }
+
     public void restoreRetiring(int broker) {
         retire(broker, true);
     }
@@ -171,6 +178,11 @@ public final class ImageBuilder {
             historyId = begun.id();
         } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
             applyUndo(ofUndo);
+        } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
+            disks = disks.with(ofDisks);
+            if (ofDisks instanceof MetadataRecord.ReplicasPlaced placed && placed.renewed()) {
+                placed.partitions().forEach(id -> beginEpoch(require(id)));
+            }
         } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
             retire(retirement.brokerId(), retirement.retiring());
         } else {
@@ -199,10 +211,12 @@ public final class ImageBuilder {
         Check.that(topic.hidden() != HiddenName.is(name), "a topic is hidden and restored in turns: %s", name);
         leave(topic).forEach((key, value) -> setConfig(ConfigResource.topic(name), key, value));
         enter(new TopicState(name, topic.id(), topic.partitions()));
-        for (PartitionState state : topic.partitions()) {
-            change(new MetadataRecord.PartitionChanged(
-                    state.id(), state.leader(), null, null, null, null, null, null, null, null, null));
-        }
+        topic.partitions().forEach(this::beginEpoch);
+    }
+
+    private void beginEpoch(PartitionState state) {
+        change(new MetadataRecord.PartitionChanged(
+                state.id(), state.leader(), null, null, null, null, null, null, null, null, null));
     }
 
     private void retire(int broker, boolean retires) {
@@ -252,6 +266,7 @@ public final class ImageBuilder {
         valueDigest -= StateDigest.of(broker);
         brokers = brokers.without(broker.id());
         retire(broker.id(), false);
+        disks = disks.without(broker.id());
     }
 
     private void createTopic(String name, TopicId id) {
@@ -326,7 +341,9 @@ public final class ImageBuilder {
         store(topic.with(after));
         if (before == null || !before.replicas().equals(after.replicas())) {
             if (before != null) {
-                before.replicas().forEach(broker -> unindex(broker, after.id()));
+                before.replicas().stream()
+                        .filter(broker -> !after.replicas().contains(broker))
+                        .forEach(broker -> unindex(broker, after.id()));
             }
             after.replicas().forEach(broker -> index(broker, after.id()));
         }
@@ -374,6 +391,7 @@ public final class ImageBuilder {
     }
 
     private void unindex(int broker, PartitionId id) {
+        disks = disks.with(broker, id, null);
         ImSet<PartitionId> partitions = byBroker.get(broker);
         if (partitions != null) {
             byBroker = byBroker.assoc(broker, partitions.without(id));

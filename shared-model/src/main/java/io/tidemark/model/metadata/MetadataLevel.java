@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * 3       ACLs, SCRAM credentials and client quotas; transactions
  * 4       the comparison of logs after the loss of a whole ISR; settled offsets, and compacted logs without
  *         tombstones, markers and transactional flags; the health ports of brokers; streams groups;
- *         share groups; subscriptions to clients' metrics; protected topics; undo; the balancer
+ *         share groups; subscriptions to clients' metrics; protected topics; undo; the balancer; several disks
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -93,7 +93,15 @@ public final class MetadataLevel {
     /** Reports of loads, the balancer's moves, pins, and retiring brokers. */
     public static final int BALANCER = 4;
 
+    /** Several data directories in one broker, and cordoned ones. */
+    public static final int DISKS = 4;
+
     private MetadataLevel() {}
+
+    /** Explains why a cluster of that level knows only one directory of each broker; null if it knows all. */
+    public static String disksProblem(int level) {
+        return lacks("several or cordoned log.dirs", DISKS, level);
+    }
 
     /** Explains why a cluster of that level keeps no deleted topics; null if it can. */
     public static String undoProblem(int level) {

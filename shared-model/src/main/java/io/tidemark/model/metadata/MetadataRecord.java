@@ -2,7 +2,11 @@ package io.tidemark.model.metadata;
 
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** One fact in the metadata log. Folding all records in order gives the state of the cluster ({@link ClusterImage}). */
@@ -157,4 +161,30 @@ public sealed interface MetadataRecord {
 
     /** Removes all saved offsets of a topic. */
     record OffsetsDropped(TopicId topicId) implements OfUndo {}
+
+    /** The records that need {@link MetadataLevel#DISKS}. */
+    sealed interface OfDisks extends MetadataRecord {
+        int brokerId();
+    }
+
+    /** Replaces the list of a broker's directories; see {@link BrokerDisks}. */
+    record DisksChanged(int brokerId, long revision, String first, List<DiskState> disks) implements OfDisks {}
+
+    /**
+     * Gives replicas of one broker a site.
+     *
+     * @param renewed true if their logs may not be those that their leaders know: a leader epoch begins in each partition (D7)
+     */
+    record ReplicasPlaced(int brokerId, Site site, List<PartitionId> partitions, boolean renewed) implements OfDisks {
+        /** Returns one record for each site, in an order that depends on the content alone. */
+        public static List<ReplicasPlaced> of(int brokerId, Map<PartitionId, Site> sites, boolean renewed) {
+            Map<Site, List<PartitionId>> bySite = new LinkedHashMap<>();
+            new TreeMap<>(sites)
+                    .forEach((id, site) -> bySite.computeIfAbsent(site, first -> new ArrayList<>())
+                            .add(id));
+            return bySite.entrySet().stream()
+                    .map(one -> new ReplicasPlaced(brokerId, one.getKey(), one.getValue(), renewed))
+                    .toList();
+        }
+    }
 }

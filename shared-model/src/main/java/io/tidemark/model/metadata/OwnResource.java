@@ -25,6 +25,13 @@ public final class OwnResource {
     /** Takes a topic, or nothing for all. */
     public static final String UNPIN = "unpin";
 
+    /** These are keys of a broker's own resource, so that they reach that broker. Each takes the path of a data directory. */
+    public static final String DISK_ONLINE = "~disk.online";
+
+    public static final String DISK_FORMAT = "~disk.format";
+    public static final String DISK_FORGET = "~disk.forget";
+    public static final String DISK_DRAIN = "~disk.drain";
+
     /**
      * @param nameTaken true if another topic has the name now
      * @param absentBrokers they have replicas, and cannot erase them until they are back

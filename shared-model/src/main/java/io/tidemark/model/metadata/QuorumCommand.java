@@ -52,6 +52,7 @@ public sealed interface QuorumCommand {
      *     of {@code directory}
      * @param reports describe the broker's logs, for seats that wait for a floor; may be empty
      * @param directory evidence against the data directory; from {@link MetadataLevel#EVIDENCE_PER_LOG} on
+     * @param disks replaces the evidence and the reports above if {@code log.dirs} has several directories
      */
     record RegisterBroker(
             String clusterId,
@@ -66,7 +67,8 @@ public sealed interface QuorumCommand {
             int minLevel,
             int maxLevel,
             List<SeatReport> reports,
-            DirectoryState directory)
+            DirectoryState directory,
+            DiskReport.All disks)
             implements QuorumCommand {
         /** Prefix of the boot evidence of a broker that acknowledges only synced records (B16). */
         public static final String SYNCED = "synced";
@@ -103,6 +105,85 @@ public sealed interface QuorumCommand {
                     DirectoryState.UNKNOWN);
         }
 
+        /** Registers a broker with one data directory. */
+        public RegisterBroker(
+                String clusterId,
+                int brokerId,
+                String incarnationId,
+                List<String> directoryIds,
+                List<Endpoint> endpoints,
+                String rack,
+                long previousBrokerEpoch,
+                String bootEvidence,
+                boolean nothingCut,
+                int minLevel,
+                int maxLevel,
+                List<SeatReport> reports,
+                DirectoryState directory) {
+            this(
+                    clusterId,
+                    brokerId,
+                    incarnationId,
+                    directoryIds,
+                    endpoints,
+                    rack,
+                    previousBrokerEpoch,
+                    bootEvidence,
+                    nothingCut,
+                    minLevel,
+                    maxLevel,
+                    reports,
+                    directory,
+                    DiskReport.All.NONE);
+        }
+
+        /** Registers a broker of this version. A single directory gets the form that every level reads. */
+        public static RegisterBroker of(
+                String clusterId,
+                int brokerId,
+                String incarnationId,
+                List<Endpoint> endpoints,
+                String rack,
+                DiskReport.All all) {
+            boolean single = all.complete() && all.disks().size() == 1;
+            DiskReport only = single
+                    ? all.disks().get(0)
+                    : new DiskReport(all.disks().get(0).disk(), List.of());
+            return new RegisterBroker(
+                    clusterId,
+                    brokerId,
+                    incarnationId,
+                    all.disks().stream().map(one -> one.disk().id()).toList(),
+                    endpoints,
+                    rack,
+                    only.previousBrokerEpoch(),
+                    single ? only.disk().evidence() : "",
+                    only.nothingCut(),
+                    MetadataLevel.OLDEST,
+                    MetadataLevel.LATEST,
+                    only.logs(),
+                    only.doubts(),
+                    single ? DiskReport.All.NONE : all);
+        }
+
+        /** The readable directories, in whichever form they were told. */
+        public List<DiskReport> everyDisk() {
+            return !disks.disks().isEmpty()
+                    ? disks.disks()
+                    : List.of(new DiskReport(
+                            BrokerDisks.only(brokerId, directoryIds.get(0), bootEvidence)
+                                    .disks()
+                                    .get(0),
+                            previousBrokerEpoch,
+                            nothingCut,
+                            directory,
+                            reports));
+        }
+
+        public List<SeatReport> everyLog() {
+            return everyDisk().stream().flatMap(one -> one.logs().stream()).toList();
+        }
+
         /**
          * Returns the command for controllers of that metadata level. Below {@link MetadataLevel#EVIDENCE_PER_LOG} they
          * trust all logs of a broker or none, so one doubted log makes all of them doubtful.
@@ -123,7 +204,8 @@ public sealed interface QuorumCommand {
                     minLevel,
                     maxLevel,
                     reports,
-                    perLog ? directory : DirectoryState.UNKNOWN);
+                    perLog ? directory : DirectoryState.UNKNOWN,
+                    disks);
         }
     }
 
@@ -351,6 +433,25 @@ public sealed interface QuorumCommand {
      */
     record RenewReplica(int brokerId, long brokerEpoch, PartitionId id, int whole, String reason)
             implements QuorumCommand {}
+
+    /**
+     * Reports all data directories of a running broker. One that is missing is gone for good, with its logs.
+     *
+     * @param revision grows with every report of one incarnation, so that a delayed report has no effect
+     * @param sites where running replicas are, and where they are to move (D9)
+     * @param reason as text, for the log
+     */
+    record ReportDisks(
+            int brokerId,
+            long brokerEpoch,
+            long revision,
+            List<DiskReport> disks,
+            Map<PartitionId, Site> sites,
+            String reason)
+            implements QuorumCommand {}
+
+    /** Places replicas of a directory that was given up in other directories of their broker (D8). */
+    record RebuildReplicas(int brokerId, Map<PartitionId, Site> sites) implements QuorumCommand, Duty {}
 
     record AllocateProducerIds(int brokerId, long brokerEpoch) implements QuorumCommand {}
 

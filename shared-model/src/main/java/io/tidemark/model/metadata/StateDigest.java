@@ -2,6 +2,7 @@ package io.tidemark.model.metadata;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -81,6 +82,38 @@ final class StateDigest {
         put(hasher, resource.name());
         put(hasher, key);
         put(hasher, value);
+        return hasher.hash().asLong();
+    }
+
+    /** Without the sites. */
+    static long of(BrokerDisks broker) {
+        Hasher hasher = start('K').putInt(broker.brokerId()).putLong(broker.revision());
+        put(hasher, broker.first());
+        for (DiskState disk : broker.disks()) {
+            put(hasher, disk.id());
+            put(hasher, disk.path());
+            put(hasher, disk.evidence());
+            hasher.putInt(disk.status().ordinal())
+                    .putBoolean(disk.cordoned())
+                    .putLong(disk.capacity())
+                    .putLong(disk.free());
+        }
+        return hasher.hash().asLong();
+    }
+
+    /** 0 without a site. */
+    static long of(int broker, PartitionId id, Site site) {
+        if (site == null) {
+            return 0;
+        }
+        Hasher hasher = start('L')
+                .putInt(broker)
+                .putLong(id.topicId().high())
+                .putLong(id.topicId().low())
+                .putInt(id.partition())
+                .putLong(site.placedMs());
+        put(hasher, site.directory());
+        put(hasher, site.target());
         return hasher.hash().asLong();
     }
 

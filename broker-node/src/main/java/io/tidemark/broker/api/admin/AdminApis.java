@@ -1,17 +1,17 @@
 package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.api.ApiDispatcher;
+import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.controllers.MetadataWaiter;
 import io.tidemark.broker.controllers.QuorumMembership;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
-import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.config.AutoTopicCreation;
 import io.tidemark.config.KeyValues;
 import io.tidemark.model.metadata.ClusterImage;
-import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Registers the APIs that describe the cluster and change it. */
@@ -45,6 +45,12 @@ public final class AdminApis {
 
     /** Registers the APIs that need no partition. */
     public static ApiDispatcher.Builder register(ApiDispatcher.Builder apis, Environment broker) {
+        return register(apis, broker, UnaryOperator.identity());
+    }
+
+    /** @param disks puts itself in front of the changes of settings */
+    public static ApiDispatcher.Builder register(
+            ApiDispatcher.Builder apis, Environment broker, UnaryOperator<ApiHandler> disks) {
         TopicAutoCreation autoCreation = new TopicAutoCreation(broker.quorum(), broker.autoTopicCreation());
         QuorumRequest quorum = new QuorumRequest(broker.quorum(), broker.waiter());
         TopicConfigs topicConfigs =
@@ -79,7 +85,7 @@ public final class AdminApis {
                         ApiKeys.CREATE_TOPICS,
                         new CreateTopicsHandler(image, quorum, topicConfigs, broker.defaultPartitions()))
                 .register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(image, quorum))
-                .register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, own.altering(alterConfigs::incrementally))
+                .register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, disks.apply(own.altering(alterConfigs::incrementally)))
                 .register(ApiKeys.ALTER_CONFIGS, alterConfigs::wholly)
                 .register(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(image))
                 .register(ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(image, quorum))
@@ -111,13 +117,10 @@ public final class AdminApis {
                 .register(ApiKeys.DESCRIBE_DELEGATION_TOKEN, DelegationTokenHandlers::refuse);
     }
 
-    /**
-     * Registers the API that describes the broker's data directory.
-     *
-     * @param blocking runs code that reads directories
-     */
+    /** Registers the APIs about the broker's data directories. */
     public static ApiDispatcher.Builder registerLogDirs(
-            ApiDispatcher.Builder apis, Partitions partitions, Path directory, Executor blocking) {
-        return apis.register(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(partitions, directory, blocking));
+            ApiDispatcher.Builder apis, DescribeLogDirsHandler describe, DiskRequests alter) {
+        return apis.register(ApiKeys.DESCRIBE_LOG_DIRS, describe)
+                .register(ApiKeys.ALTER_REPLICA_LOG_DIRS, alter::moveReplicas);
     }
 }

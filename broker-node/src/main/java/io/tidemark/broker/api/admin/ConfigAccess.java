@@ -1,6 +1,7 @@
 package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.security.access.Rights;
+import io.tidemark.config.DiskConfig;
 import io.tidemark.config.KafkaKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.SecurityKeys;
@@ -46,6 +47,7 @@ final class ConfigAccess {
         return SecurityKeys.find(key).isPresent()
                 || KafkaKeys.withoutEffect(key).filter(Key::sensitive).isPresent()
                 || namesSecret(key)
-                || CLASS_OR_PATH.matcher(key.toLowerCase(Locale.ROOT)).find();
+                || !key.equals(DiskConfig.CORDONED)
+                        && CLASS_OR_PATH.matcher(key.toLowerCase(Locale.ROOT)).find();
     }
 }

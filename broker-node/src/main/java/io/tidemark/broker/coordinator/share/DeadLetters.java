@@ -98,7 +98,7 @@ public final class DeadLetters {
     }
 
     private void fill(LetterBatch batch, boolean copies, Consumer<MemoryRecords> send) {
-        Executor threads = place.loop().ports().readers();
+        Executor threads = place.partition().directory().workers().readers();
         if (!copies) {
             threads.execute(() -> build(batch, null, send));
             return;

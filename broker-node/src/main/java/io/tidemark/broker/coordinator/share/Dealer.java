@@ -145,7 +145,7 @@ final class Dealer {
                 }
             };
             if (chunk.slice().length() > MOST_BYTES_ON_LOOP || offer.first() < completeFrom) {
-                place.loop().ports().readers().execute(scan);
+                place.partition().directory().workers().readers().execute(scan);
             } else {
                 scan.run();
             }

@@ -55,7 +55,15 @@ final class CoordinatorLoad implements StateReader.Load {
     }
 
     void start() {
-        new StateReader(loop, host, epoch, context.loadBytes(), loop.ports().readers(), replay, this).readNext();
+        new StateReader(
+                        loop,
+                        host,
+                        epoch,
+                        context.loadBytes(),
+                        host.directory().workers().readers(),
+                        replay,
+                        this)
+                .readNext();
     }
 
     @Override

@@ -67,7 +67,9 @@ final class LeaderState {
             if (replica == self()) {
                 continue;
             }
-            FollowerProgress known = reelected ? before.followers.get(replica) : null;
+            // R7.25, D7: outside the ISR, a new epoch may stand for a new log.
+            FollowerProgress known =
+                    reelected && partition.isr().contains(replica) ? before.followers.get(replica) : null;
             FollowerProgress progress = known != null ? known : new FollowerProgress(replica);
             boolean member = partition.isr().contains(replica);
             if (known != null) {

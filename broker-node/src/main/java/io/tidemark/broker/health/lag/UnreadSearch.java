@@ -108,7 +108,7 @@ final class UnreadSearch implements ReadSink {
             // The read has just had this one header in memory, on the reader pool if it was cold.
             scan(slice, new AbortedInSlice(aborted)).run();
         } else {
-            loop.ports().readers().execute(() -> loop.post(scan(slice, new AbortedInSlice(aborted))));
+            host.directory().workers().readers().execute(() -> loop.post(scan(slice, new AbortedInSlice(aborted))));
         }
     }
 

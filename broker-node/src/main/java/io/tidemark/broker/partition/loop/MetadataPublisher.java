@@ -5,15 +5,19 @@ import io.tidemark.broker.core.replica.BrokerView;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.directory.LogDirectories;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.LocalChanges;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Site;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -122,6 +126,7 @@ public final class MetadataPublisher implements MetadataWaiter {
         Map<TopicId, TopicSettings> topics = new HashMap<>();
         Map<List<Integer>, Map<Integer, BrokerView>> views = new HashMap<>();
         Map<PartitionLoop, List<Runnable>> tasks = new LinkedHashMap<>();
+        BrokerDisks disks = after.disks().of(replicaSettings.self());
         for (PartitionState state : changes.changed()) {
             PartitionLoop loop = partitions.loopOf(state.id());
             LogName name = new LogName(
@@ -129,19 +134,55 @@ public final class MetadataPublisher implements MetadataWaiter {
             TopicSettings settings = topics.computeIfAbsent(state.id().topicId(), id -> settingsOf(state, after));
             ReplicaEvent.MetadataChanged event = new ReplicaEvent.MetadataChanged(
                     state, views.computeIfAbsent(state.replicas(), ids -> viewOf(state, after)), after.index());
-            tasks.computeIfAbsent(loop, first -> new ArrayList<>()).add(() -> apply(loop, name, settings, event));
+            tasks.computeIfAbsent(loop, first -> new ArrayList<>())
+                    .add(() -> apply(loop, name, settings, event, disks));
         }
         // Together, because the work that they begin would slow this thread down.
         tasks.forEach(PartitionLoop::postAll);
     }
 
-    private void apply(PartitionLoop loop, LogName name, TopicSettings settings, ReplicaEvent.MetadataChanged event) {
-        PartitionHost host = loop.host(event.state().id());
-        if (host == null) {
-            host = loop.create(event.state().id(), name, settings, replicaSettings);
+    private void apply(
+            PartitionLoop loop,
+            LogName name,
+            TopicSettings settings,
+            ReplicaEvent.MetadataChanged event,
+            BrokerDisks disks) {
+        PartitionId id = event.state().id();
+        if (loop.ports().directories().only() == null) {
+            hostAtSite(loop, id, name, settings, disks);
+        } else if (loop.host(id) == null) {
+            loop.create(id, name, settings, replicaSettings);
         }
-        host.name(name);
-        host.metadata(event, settings);
+        PartitionHost host = loop.host(id);
+        if (host != null) {
+            host.name(name);
+            host.metadata(event, settings);
+        }
+    }
+
+    /** D2: only the log at the replica's site counts. An offline replica has no host. */
+    private void hostAtSite(
+            PartitionLoop loop, PartitionId id, LogName name, TopicSettings settings, BrokerDisks disks) {
+        if (disks == null) {
+            // This broker was unregistered, and is about to end.
+            return;
+        }
+        Site site = disks.site(id);
+        if (loop.host(id) != null && !loop.host(id).keepsTo(site)) {
+            loop.remove(loop.host(id), Removal.OLD_COPY);
+        }
+        LogDirectories directories = loop.ports().directories();
+        LogDirectory directory = directories.serving(site.directory());
+        if (loop.host(id) != null || directory == null || disks.isOffline(id)) {
+            return;
+        }
+        LogDirectory.Recovered log = directory.take(id);
+        if (log != null) {
+            loop.add(PartitionHost.recovered(
+                    id, log.found().name(), loop, directory, topicDefaults, replicaSettings, log.opened()));
+        } else if (!site.moving() || directories.serving(site.target()) != null) {
+            loop.add(PartitionHost.create(id, name, loop, directory, settings, replicaSettings));
+        }
     }
 
     private TopicSettings settingsOf(PartitionState state, ClusterImage after) {

@@ -10,6 +10,7 @@ import io.tidemark.broker.partition.TransactionLinks;
 import io.tidemark.broker.partition.Turn;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.broker.partition.traffic.Tally;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.OpenedLog;
@@ -114,12 +115,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final PriorityQueue<Due> timers = new PriorityQueue<>();
     private final Set<Turn> staged = new LinkedHashSet<>();
     private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();
-    private final ArrayDeque<Runnable> dueSyncs = new ArrayDeque<>();
-    private final Executor syncs = dueSyncs::add;
+    private final DueWork due = new DueWork();
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
     private final Slices slices = new Slices(this);
-    private final LogCreations creations = new LogCreations();
+
     private final Tally tally = new Tally();
     /** What was counted for each topic that has, or lately had, a partition on this loop. */
     private final Map<String, Tally> topicTallies = new HashMap<>();
@@ -220,13 +220,13 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     }
 
     @Override
-    public LogCreations creations() {
-        return creations;
+    public LogCreations creations(LogDirectory directory) {
+        return due.creations(directory);
     }
 
     @Override
-    public Executor syncs() {
-        return syncs;
+    public Executor syncs(LogDirectory directory) {
+        return due.syncs(directory);
     }
 
     @Override
@@ -327,18 +327,30 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         roster++;
     }
 
-    /** Hosts a partition whose log was recovered at start. */
+    /** Hosts a partition whose log was recovered at start, in the broker's only directory. */
     public void recovered(
             PartitionId id, LogName name, TopicSettings settings, ReplicaSettings replicaSettings, OpenedLog opened) {
-        add(PartitionHost.recovered(id, name, this, settings, replicaSettings, opened));
+        add(PartitionHost.recovered(id, name, this, ports.directories().only(), settings, replicaSettings, opened));
     }
 
-    /** Hosts a partition that is new on this broker. All its work waits until its log has been created. */
+    /** Hosts a partition that is new in the broker's only directory. All its work waits until its log has been created. */
     public PartitionHost create(PartitionId id, LogName name, TopicSettings settings, ReplicaSettings replicaSettings) {
-        return add(PartitionHost.create(id, name, this, settings, replicaSettings));
+        return add(PartitionHost.create(id, name, this, ports.directories().only(), settings, replicaSettings));
     }
 
-    private PartitionHost add(PartitionHost host) {
+    /** D5: ends the partitions of the directories that have failed. Their files stay as they are. */
+    public void dropOffline() {
+        for (PartitionHost host : List.copyOf(hosts.values())) {
+            if (host.endIfOffline()) {
+                hosts.remove(host.id(), host);
+            }
+        }
+        leaving().forEach(PartitionHost::endIfOffline);
+        due.dropFailed();
+        rosterChanged();
+    }
+
+    PartitionHost add(PartitionHost host) {
         hosts.put(host.id(), host);
         rosterChanged();
         return host;
@@ -461,13 +473,10 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
             writeStaged();
             runTurnEnd();
         } while (!staged.isEmpty());
-        while (!dueSyncs.isEmpty()) {
-            ports.syncs().execute(dueSyncs.remove());
-        }
-        creations.beginDue();
+        due.begin();
         fetchers.endOfTurn(now);
         slices.turnEnded();
-        if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty() || !dueSyncs.isEmpty()) {
+        if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty() || due.hasSyncs()) {
             waker.wake();
         }
     }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.partition.loop;
 
+import io.tidemark.broker.storage.directory.LogDirectories;
 import io.tidemark.model.PartitionId;
 import java.util.List;
 
@@ -25,5 +26,9 @@ public final class Partitions {
 
     public List<PartitionLoop> loops() {
         return loops;
+    }
+
+    public LogDirectories directories() {
+        return loop(0).ports().directories();
     }
 }

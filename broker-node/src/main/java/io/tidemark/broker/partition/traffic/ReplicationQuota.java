@@ -51,6 +51,10 @@ public final class ReplicationQuota {
         }
     }
 
+    public long rate() {
+        return bytesPerSecond;
+    }
+
     /** True if another transfer may start now; {@code nowMs} is monotonic. */
     public boolean open(long nowMs) {
         return bytesPerSecond == UNLIMITED || bytesPerSecond > 0 && paidUntil.get() <= nowMs * NANOS_PER_MS;

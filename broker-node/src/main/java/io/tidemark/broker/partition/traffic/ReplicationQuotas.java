@@ -16,6 +16,13 @@ public final class ReplicationQuotas {
     /** The target sets the pace of a move. It saves up little, because producers would feel each burst. */
     private final ReplicationQuota movesIn = new ReplicationQuota(20);
 
+    private final ReplicationQuota disks = new ReplicationQuota();
+
+    /** Limits the copies between the disks of this broker (D9). */
+    public ReplicationQuota disks() {
+        return disks;
+    }
+
     /** Limits what a leader sends to the targets of the balancer's moves (R7.112). */
     public ReplicationQuota movesOut() {
         return movesOut;

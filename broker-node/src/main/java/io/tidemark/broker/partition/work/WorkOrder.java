@@ -73,6 +73,9 @@ public final class WorkOrder {
 
     private boolean paused;
     private boolean stopped;
+    /** True if work is refused without waiting for the end of a pause. */
+    private boolean abandoned;
+
     private boolean flushing;
     private boolean swapping;
     /** The work that waits for the swap in progress, in order. */
@@ -116,6 +119,13 @@ public final class WorkOrder {
 
     public void stop() {
         stopped = true;
+    }
+
+    /** Stops, and refuses the waiting work at once: blocking work on a failed disk may never end. */
+    public void abandon() {
+        stopped = true;
+        abandoned = true;
+        goOn();
     }
 
     /** Reports a failure after which the partition cannot continue. */
@@ -182,7 +192,7 @@ public final class WorkOrder {
     }
 
     private Work next() {
-        if (paused) {
+        if (paused && !abandoned) {
             return null;
         }
         return added.isEmpty() ? waiting.poll() : added.poll();
@@ -296,6 +306,11 @@ public final class WorkOrder {
     /** Pauses the partition until a task of {@link #elsewhere} is done. The caller must start one. */
     public void hold() {
         paused = true;
+    }
+
+    /** Ends a {@link #hold} in place of such a task. Not to be called from within work. */
+    public void release() {
+        resume(null, () -> null);
     }
 
     /** Runs {@code start} now, or when the flush and the swap in progress are done. */

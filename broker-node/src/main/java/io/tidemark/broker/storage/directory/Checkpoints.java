@@ -180,6 +180,23 @@ final class Checkpoints {
         }
     }
 
+    /** Stores the offsets of a log that is about to arrive. */
+    void expect(LogName name, long logStart, long highWatermark, long recoveryPoint, long dirtyFrom)
+            throws IOException {
+        set(logStarts, logStartFile, name, logStart);
+        set(highWatermarks, highWatermarkFile, name, highWatermark);
+        set(recoveryPoints, recoveryPointFile, name, recoveryPoint);
+        set(firstDirty, firstDirtyFile, name, dirtyFrom);
+    }
+
+    private static void set(Map<LogName, Long> offsets, OffsetCheckpoint file, LogName name, long offset)
+            throws IOException {
+        if (offsets.getOrDefault(name, 0L) != offset) {
+            offsets.put(name, offset);
+            file.write(offsets);
+        }
+    }
+
     /** Gives each new name the offsets of its old one. */
     void copy(Map<LogName, LogName> renames) throws IOException {
         change(offsets -> renames.forEach((from, to) -> offsets.compute(to, (name, stale) -> offsets.get(from))));

@@ -48,6 +48,15 @@ final class Claims {
         want(claim, claim.held == null ? claim.hiddenName() : claim.held);
     }
 
+    /** The folder has given up its name, which stays taken until {@link #removed}. */
+    synchronized void departed(Claim claim) {
+        claim.movable = false;
+    }
+
+    synchronized boolean has(PartitionId id) {
+        return byId.containsKey(id);
+    }
+
     synchronized void removed(Claim claim) {
         claim.movable = false;
         byId.remove(claim.id, claim);

@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,16 +44,16 @@ public final class DataDirectory implements AutoCloseable {
     /** A partition directory and the id of its partition, which includes the topic id. */
     public record FoundLog(LogName name, PartitionId id, Path directory) {}
 
-    private final Disk disk;
-    private final Path root;
-    private final OffsetIndex index;
+    final Disk disk;
+    final Path root;
+    final OffsetIndex index;
     private final OptionalLong cleanBrokerEpoch;
     private final PartitionFolders folders;
     private final Checkpoints checkpoints;
     private final LossEvidence losses;
     private final RecentHighWatermarks recent;
     private final Map<LogName, SegmentLog> open = new HashMap<>();
-    private final Map<LogName, MovableFolder> movable = new ConcurrentHashMap<>();
+    private final Map<LogName, LogMount> movable = new ConcurrentHashMap<>();
     private boolean loading;
     private volatile boolean closed;
 
@@ -76,7 +77,21 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory open(Disk disk, Path root, OffsetIndex index, Boot boot, String runId)
             throws IOException {
+        return open(disk, root, index, boot, runId, BrokenMoves.NONE);
+    }
+
+    /** The same for one of several directories. One that is opened alone is recovered as after a loss of power (D7). */
+    public static DataDirectory open(
+            Disk disk, Path root, OffsetIndex index, Boot boot, String runId, BrokenMoves moves) throws IOException {
+        if (moves.alone()) {
+            disk.delete(root.resolve(RunEvidence.FILE));
+        }
         DataDirectory directory = new DataDirectory(disk, root, index, boot, runId);
+        if (!moves.elsewhere().isEmpty()) {
+            // First, because a checkpoint that is written anew no longer shows its damage.
+            directory.losses.keepDoubts();
+            moves.end(disk, root, directory.checkpoints);
+        }
         directory.read();
         return directory;
     }
@@ -214,6 +229,15 @@ public final class DataDirectory implements AutoCloseable {
      */
     public OpenedLog createLog(LogName name, PartitionId id, LogSettings settings) throws IOException {
         Path directory = LogFileNames.directory(root, name);
+        makeWayFor(name, id);
+        disk.addDirectory(directory);
+        PartitionMetadata.write(disk, directory, id.topicId());
+        LogFileNames.keepTopic(disk, directory, name);
+        return recover(new FoundLog(name, id, directory), settings, LogRecovery.Known.NEW);
+    }
+
+    void makeWayFor(LogName name, PartitionId id) throws IOException {
+        Path directory = LogFileNames.directory(root, name);
         synchronized (this) {
             Check.that(loading, "startLoading comes before the first log");
             // A new log must not inherit what is stored for an earlier topic of the same name.
@@ -222,36 +246,75 @@ public final class DataDirectory implements AutoCloseable {
         }
         Check.that(!disk.exists(directory), "a partition directory is created once: %s", directory);
         index.deleteLog(id);
-        disk.addDirectory(directory);
-        PartitionMetadata.write(disk, directory, id.topicId());
-        LogFileNames.keepTopic(disk, directory, name);
-        return recover(new FoundLog(name, id, directory), settings, LogRecovery.Known.NEW);
     }
 
     private OpenedLog recover(FoundLog log, LogSettings settings, LogRecovery.Known known) throws IOException {
-        MovableFolder folder = new MovableFolder(disk, log.directory(), log.name());
-        OpenedLog opened = LogRecovery.open(
-                folder, index, log.id(), log.directory(), settings, known, new SegmentLog.CheckpointGuard() {
-                    @Override
-                    public void beforeCut(long recoveryPoint, long end) throws IOException {
-                        synchronized (DataDirectory.this) {
-                            checkpoints.beforeCut(folder.name(), recoveryPoint, end);
-                        }
-                    }
-
-                    @Override
-                    public void beforeLoss() throws IOException {
-                        synchronized (DataDirectory.this) {
-                            losses.doubt(folder.name());
-                        }
-                    }
-                });
+        LogMount mount = new LogMount(new MovableFolder(disk, log.directory(), log.name()));
+        mount.tie(index, guardOf(mount.folder));
+        OpenedLog opened =
+                LogRecovery.open(mount.folder, mount.index(), log.id(), log.directory(), settings, known, mount);
         synchronized (this) {
             opened.log().cleaned().firstDirty(checkpoints.firstDirty(log.name()));
             open.put(log.name(), opened.log());
-            movable.put(log.name(), folder);
+            movable.put(log.name(), mount);
         }
         return opened;
+    }
+
+    private SegmentLog.CheckpointGuard guardOf(MovableFolder folder) {
+        return new SegmentLog.CheckpointGuard() {
+            @Override
+            public void beforeCut(long recoveryPoint, long end) throws IOException {
+                synchronized (DataDirectory.this) {
+                    checkpoints.beforeCut(folder.name(), recoveryPoint, end);
+                }
+            }
+
+            @Override
+            public void beforeLoss() throws IOException {
+                synchronized (DataDirectory.this) {
+                    losses.doubt(folder.name());
+                }
+            }
+        };
+    }
+
+    LogMount mount(LogName name) {
+        return movable.get(name);
+    }
+
+    /** D9: stores the offsets of a log that is about to arrive. */
+    synchronized void expect(LogName name, long logStart, long highWatermark, long recoveryPoint, long firstDirty)
+            throws IOException {
+        checkpoints.expect(name, logStart, highWatermark, recoveryPoint, firstDirty);
+    }
+
+    /** D9: takes over an open log whose folder has arrived. */
+    synchronized void adopt(SegmentLog log, LogMount mount) {
+        mount.tie(index, guardOf(mount.folder));
+        open.put(mount.folder.name(), log);
+        movable.put(mount.folder.name(), mount);
+    }
+
+    /** D2: removes a log that does not count, and keeps its folder. */
+    synchronized SpareFolder keepAsOld(FoundLog found, SegmentLog log) throws IOException {
+        long mark = Math.max(
+                recent.of(found.id()).offset(),
+                checkpoints.known(found.name(), false, false, true).highWatermark());
+        SpareFolder old = IntStream.iterate(1, n -> n + 1)
+                .mapToObj(n -> SpareFolder.named(
+                        SpareFolder.Kind.OLD,
+                        root,
+                        found.name(),
+                        found.id(),
+                        "" + n,
+                        SpareFolder.Committed.of(log, mark)))
+                .filter(one -> !disk.exists(one.path()))
+                .findFirst()
+                .orElseThrow();
+        disk.rename(found.directory(), old.path());
+        forget(found.name(), found.id());
+        return old;
     }
 
     /**
@@ -289,7 +352,7 @@ public final class DataDirectory implements AutoCloseable {
         checkpoints.copy(renames);
         losses.storeSynced(renames.keySet().stream().collect(Collectors.toMap(renames::get, losses::synced)));
         for (Map.Entry<LogName, LogName> rename : renames.entrySet()) {
-            movable.get(rename.getKey()).moveTo(rename.getValue());
+            movable.get(rename.getKey()).folder.moveTo(rename.getValue());
             movable.put(rename.getValue(), movable.remove(rename.getKey()));
             open.put(rename.getValue(), open.remove(rename.getKey()));
         }
@@ -370,7 +433,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public synchronized Path removeLog(FoundLog log) throws IOException {
         Path renamed = folders.remove(log);
-        forget(log);
+        forget(log.name(), log.id());
         return renamed;
     }
 
@@ -380,12 +443,12 @@ public final class DataDirectory implements AutoCloseable {
      */
     public synchronized Path setLogAside(FoundLog log, boolean damaged) throws IOException {
         Path renamed = folders.setAside(log, damaged);
-        forget(log);
+        forget(log.name(), log.id());
         return renamed;
     }
 
     public SetAsideRecords.Range keepRecords(LogName name, SegmentLog log, long offset) throws IOException {
-        return new SetAsideRecords(movable.get(name), root).keep(name, log, index, offset);
+        return new SetAsideRecords(movable.get(name).folder, root).keep(name, log, index, offset);
     }
 
     public void deleteRemoved(Path renamed) throws IOException {
@@ -401,10 +464,10 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private void forget(FoundLog log) throws IOException {
-        forget(log.name());
-        recent.forget(log.id());
-        index.deleteLog(log.id());
+    synchronized void forget(LogName name, PartitionId id) throws IOException {
+        forget(name);
+        recent.forget(id);
+        index.deleteLog(id);
     }
 
     private void forget(LogName name) throws IOException {

@@ -46,7 +46,19 @@ public final class LogFileNames {
     /** Stores the topic in the new directory of a partition, unless the name of the directory has all of it. */
     static void keepTopic(Disk disk, Path directory, LogName log) throws IOException {
         if (!of(log, "").equals(log.toString())) {
-            disk.replace(directory.resolve(TOPIC_FILE), log.topic().getBytes(StandardCharsets.UTF_8));
+            storeTopic(disk, directory, log);
+        }
+    }
+
+    static void storeTopic(Disk disk, Path directory, LogName log) throws IOException {
+        disk.replace(directory.resolve(TOPIC_FILE), log.topic().getBytes(StandardCharsets.UTF_8));
+    }
+
+    static Optional<String> storedTopic(Disk disk, Path directory) throws IOException {
+        try {
+            return Optional.of(new String(disk.read(directory.resolve(TOPIC_FILE)), StandardCharsets.UTF_8));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
         }
     }
 
@@ -60,12 +72,8 @@ public final class LogFileNames {
         if (named.isEmpty() || name.length() < MAX_LENGTH || name.indexOf(CUT) < 0) {
             return named;
         }
-        try {
-            String topic = new String(disk.read(directory.resolve(TOPIC_FILE)), StandardCharsets.UTF_8);
-            return Optional.of(new LogName(topic, named.get().partition()))
-                    .filter(log -> of(log, "").equals(name));
-        } catch (NoSuchFileException e) {
-            return Optional.empty();
-        }
+        return storedTopic(disk, directory)
+                .map(topic -> new LogName(topic, named.get().partition()))
+                .filter(log -> of(log, "").equals(name));
     }
 }

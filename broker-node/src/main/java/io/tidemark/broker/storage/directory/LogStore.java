@@ -11,8 +11,10 @@ import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -31,9 +33,10 @@ import org.slf4j.LoggerFactory;
 public final class LogStore {
     private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
 
-    private final DataDirectory directory;
+    final DataDirectory directory;
     private final Path root;
-    private final Claims claims = new Claims();
+    final Claims claims = new Claims();
+    final List<SpareFolder> spare = new CopyOnWriteArrayList<>();
     /** Renames hold the write lock, and all other work on a folder's name the read lock. */
     private final ReadWriteLock names = new ReentrantReadWriteLock();
     /** True while a thread renames, or is about to. It stays so after a failure. */
@@ -133,7 +136,7 @@ public final class LogStore {
         claims.leaves(claim);
     }
 
-    private void renameDue(Executor blocking) {
+    void renameDue(Executor blocking) {
         if (claims.hasRenames() && renaming.compareAndSet(false, true)) {
             blocking.execute(() -> {
                 if (renameOnce()) {
@@ -167,11 +170,11 @@ public final class LogStore {
         }
     }
 
-    private interface OnFolder<T> {
+    interface OnFolder<T> {
         T run(LogName name) throws IOException;
     }
 
-    private <T> T underName(Claim claim, OnFolder<T> work) throws IOException {
+    <T> T underName(Claim claim, OnFolder<T> work) throws IOException {
         names.readLock().lock();
         try {
             if (unsettled != null) {
@@ -207,7 +210,10 @@ public final class LogStore {
         }
         log.abandon();
         DataDirectory.FoundLog found = new DataDirectory.FoundLog(name, id, LogFileNames.directory(root, name));
-        if (removal != Removal.DELETE) {
+        if (removal == Removal.OLD_COPY) {
+            spare.add(directory.keepAsOld(found, log));
+            return Optional.empty();
+        } else if (removal != Removal.DELETE) {
             directory.setLogAside(found, removal == Removal.DAMAGED);
             return Optional.empty();
         }

@@ -1,6 +1,7 @@
 package io.tidemark.broker.storage.directory;
 
 import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.broker.storage.log.LogName;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,11 +19,7 @@ final class MovableFolder implements Disk {
         T get() throws E;
     }
 
-    private interface Action {
-        void run() throws IOException;
-    }
-
-    private final Disk disk;
+    private Disk disk;
     private final Path first;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private Path present;
@@ -41,10 +38,10 @@ final class MovableFolder implements Disk {
 
     /** Durable after the next sync of the data directory. */
     void moveTo(LogName other) throws IOException {
-        Path target = LogFileNames.directory(first.getParent(), other);
         LogFileNames.keepTopic(this, first, other);
         lock.writeLock().lock();
         try {
+            Path target = LogFileNames.directory(present.getParent(), other);
             disk.move(present, target);
             present = target;
             name = other;
@@ -53,7 +50,24 @@ final class MovableFolder implements Disk {
         }
     }
 
+    /** D9: runs {@code rename} while no call takes a path, and leads all later calls to that folder. */
+    void relocate(Disk other, Path folder, LogName called, Gate.Action rename) throws IOException {
+        lock.writeLock().lock();
+        try {
+            rename.run();
+            disk = other;
+            present = folder;
+            name = called;
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
     private Path now(Path path) {
+        if (path.equals(first.getParent())) {
+            return present.getParent();
+        }
+
         return present.equals(first) || !path.startsWith(first) ? path : present.resolve(first.relativize(path));
     }
 
@@ -69,7 +83,7 @@ final class MovableFolder implements Disk {
         }
     }
 
-    private void run(Action action) throws IOException {
+    private void run(Gate.Action action) throws IOException {
         get(() -> {
             action.run();
             return null;

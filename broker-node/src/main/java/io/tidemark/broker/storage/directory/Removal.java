@@ -9,7 +9,9 @@ public enum Removal {
      * The directory is renamed and kept, because the log is damaged and the replica starts again with an empty one
      * (R6.40).
      */
-    DAMAGED("damaged log set aside");
+    DAMAGED("damaged log set aside"),
+    /** The metadata names another directory. The folder is kept until the replica there has its records (D2). */
+    OLD_COPY("old copy set aside");
 
     private final String words;
 

@@ -133,6 +133,7 @@ public final class CleanedLog {
      */
     public Optional<SegmentSwap> swap(NewSegment replacement, long cleanedTo) {
         boolean current = replacement.generation == reader.generation()
+                && replacement.moves == segments.moves
                 && replacement.originals.stream().allMatch(original -> segments.holding(original.base()) == original);
         long synced = flushes.recoveryPoint();
         // The settlement of a log that is still being copied is that of the leader, and only a fetch changes it.

@@ -25,6 +25,7 @@ public final class NewSegment {
     final Path path;
     final long base;
     final int generation;
+    final int moves;
     final boolean repairs;
     final List<Segment> originals = new ArrayList<>();
     final MemoryIndex index = new MemoryIndex();
@@ -57,6 +58,7 @@ public final class NewSegment {
         this.originalsEnd = base;
         this.indexSpacing = indexSpacing;
         this.generation = generation;
+        this.moves = files.moves;
         this.file = disk.create(path);
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.broker.storage.io.LogChangedException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -22,6 +23,10 @@ public final class Segment {
     private final long base;
     private final AtomicInteger references = new AtomicInteger(1);
     private Disk.File file;
+    /** The files that it had on other disks, until no reader can be using them; null if there are none. */
+    private volatile List<Disk.File> former;
+
+    private volatile boolean inLog = true;
 
     /** Bytes written. */
     int size;
@@ -146,8 +151,41 @@ public final class Segment {
         return false;
     }
 
+    /** Opens the file again after its log has moved to another disk (D9). The caller holds a reference. */
+    synchronized void reopen() throws IOException {
+        if (file != null) {
+            Disk.File moved = disk.open(path);
+            former = former == null ? new ArrayList<>(1) : former;
+            former.add(file);
+            file = moved;
+        }
+    }
+
+    private synchronized void closeFormer() {
+        if (former != null && references.get() <= (inLog ? 1 : 0)) {
+            for (Disk.File old : former) {
+                try {
+                    old.close();
+                } catch (IOException e) {
+                    // Nothing in that file is needed any more.
+                }
+            }
+            former = null;
+        }
+    }
+
+    /** Releases the log's own reference. */
+    void leaveLog() throws IOException {
+        inLog = false;
+        release();
+    }
+
     void release() throws IOException {
-        if (references.decrementAndGet() == 0) {
+        int left = references.decrementAndGet();
+        if (left <= 1 && former != null) {
+            closeFormer();
+        }
+        if (left == 0) {
             synchronized (this) {
                 if (file != null) {
                     file.close();
@@ -163,6 +201,6 @@ public final class Segment {
     /** Releases the log's reference. {@code last} runs when no reader has the file open any more. */
     void releaseThen(Runnable last) throws IOException {
         afterLast = last;
-        release();
+        leaveLog();
     }
 }

@@ -41,6 +41,11 @@ final class SegmentList {
     /** True while the names of the log's directory and of its first segment may not be durable. */
     private volatile boolean directoryIsNews = true;
 
+    /** How often the log has moved to another disk. A new segment that was begun before is on the wrong one. */
+    volatile int moves;
+    /** How often sealed segments were replaced. */
+    int replacements;
+
     SegmentList(Disk disk, Path directory) {
         this(disk, directory, new ConcurrentSkipListMap<>());
     }
@@ -186,7 +191,7 @@ final class SegmentList {
             Segment segment = active();
             disk.delete(segment.path());
             byBase.remove(segment.base());
-            segment.release();
+            segment.leaveLog();
         }
         // The segment that is the last one now gets a memory index again.
         indexedFrom = byBase.isEmpty() ? 0 : Math.min(indexedFrom, byBase.lastKey());
@@ -247,13 +252,14 @@ final class SegmentList {
         segment.maxTimestamp = summary.maxTimestamp();
         segment.agesFromMs = summary.agesFromMs();
         segment.gaps(gaps);
+        replacements++;
         byBase.put(segment.base(), segment);
         originals.stream().skip(1).forEach(original -> byBase.remove(original.base()));
         measure();
         beside.execute(() -> {
             for (Segment original : originals) {
                 try {
-                    original.release();
+                    original.leaveLog();
                 } catch (IOException e) {
                     LOG.warn("cannot close {}, which was replaced: {}", original.path(), e.toString());
                 }
@@ -288,11 +294,11 @@ final class SegmentList {
 
     void close() throws IOException {
         for (Segment segment : byBase.values()) {
-            segment.release();
+            segment.leaveLog();
         }
         byBase.clear();
         while (!expired.isEmpty()) {
-            expired.remove().release();
+            expired.remove().leaveLog();
         }
     }
 }

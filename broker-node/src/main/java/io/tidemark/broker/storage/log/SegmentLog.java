@@ -1,5 +1,6 @@
 package io.tidemark.broker.storage.log;
 
+import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import io.tidemark.model.Check;
@@ -8,6 +9,7 @@ import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -581,6 +583,11 @@ public final class SegmentLog {
 
     private LogTransactions noTransactions() {
         return new LogTransactions(id, index, cleaned::forgottenBelow, new ProducerStates());
+    }
+
+    /** Begins a copy in an empty folder of another data directory. */
+    public LogCopy copyTo(Disk disk, Path folder, OffsetIndex target) {
+        return new LogCopy(this, reader, new IndexCopy(id, index, target), disk, folder);
     }
 
     SegmentList segments() {

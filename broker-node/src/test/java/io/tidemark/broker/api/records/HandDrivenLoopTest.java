@@ -6,7 +6,10 @@ import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.TestBroker;
 import io.tidemark.broker.api.admin.DescribeLogDirsHandler;
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.disks.Drive;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.directory.BrokenMoves;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogStore;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogSettings;
@@ -21,9 +24,12 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TopicState;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -103,7 +109,7 @@ class HandDrivenLoopTest extends HandDrivenBroker {
     @Test
     void unsyncedBatchesAreAcknowledgedOnceTheDirectoryNamesTheLogNoMore() {
         TopicState topic = configured("flush.messages", "1");
-        LogStore logs = loop.ports().logs();
+        LogStore logs = partitions.directories().only().logs();
         assertThat(logs.synced(
                         logs.found(new LogName("t", 0), topic.partition(0).id())))
                 .isTrue();
@@ -134,7 +140,11 @@ class HandDrivenLoopTest extends HandDrivenBroker {
         assertThat(host.log().recoveryPoint()).isZero();
         configure("flush.messages", "1");
         assertThat(host.log().recoveryPoint()).isEqualTo(1);
-        assertThat(loop.ports().logs().synced(loop.ports().logs().found(host.name(), host.id())))
+        assertThat(partitions
+                        .directories()
+                        .only()
+                        .logs()
+                        .synced(partitions.directories().only().logs().found(host.name(), host.id())))
                 .isTrue();
     }
 
@@ -300,7 +310,10 @@ class HandDrivenLoopTest extends HandDrivenBroker {
         publisher.publish(quorum.get());
         settle();
         produce(topic);
-        DescribeLogDirsHandler handler = new DescribeLogDirsHandler(partitions, root, Runnable::run);
+        LogDirectory only = partitions.directories().only();
+        only.room().update(1_000, 500);
+        DescribeLogDirsHandler handler = new DescribeLogDirsHandler(
+                1, publisher::image, partitions, List.of(new FixedDrive(root, only, "")), path -> false);
         DescribeLogDirsRequestData one = new DescribeLogDirsRequestData();
         one.topics()
                 .add(new DescribeLogDirsRequestData.DescribableLogDirTopic()
@@ -536,5 +549,12 @@ class HandDrivenLoopTest extends HandDrivenBroker {
                         .partitions()
                         .get(0)
                         .errorCode());
+    }
+
+    private record FixedDrive(Path path, LogDirectory directory, String problem) implements Drive {
+        @Override
+        public CompletableFuture<Void> reopen(boolean format, BrokenMoves moves, Set<String> taken) {
+            throw new UnsupportedOperationException();
+        }
     }
 }

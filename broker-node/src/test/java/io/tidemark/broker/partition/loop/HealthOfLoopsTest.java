@@ -44,6 +44,7 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Page;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -144,7 +145,11 @@ class HealthOfLoopsTest {
         directory = DataDirectory.open(disk, root, RocksDbIndex.open(disk, root.resolve("index")), "boot", "run");
         directory.startLoading();
         PartitionPorts ports = new PartitionPorts(
-                Runnable::run, Runnable::run, null, new LogStore(directory, root), new NotedFailures());
+                Runnable::run,
+                Runnable::run,
+                null,
+                new LogStore(directory, root, room, (log, problem) -> {}),
+                new NotedFailures());
         loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), ports);
         partitions = new Partitions(List.of(loop));
         loop.wire(partitions, new NoFetchers());
@@ -297,18 +302,9 @@ class HealthOfLoopsTest {
     }
 
     @Test
-    void unreadableVolumeIsAWarning() {
-        WarningsPage page = new WarningsPage(
-                partitions,
-                root.resolve("gone"),
-                new DiskPressure(room, partitions),
-                LAG_LIMIT_MS,
-                session,
-                new LagTrend(LAG_LIMIT_MS),
-                clocks,
-                new SlowMachine(MonoClock.SYSTEM),
-                ofLoop -> List.of());
-        assertThat(whileItTurns(page).body().lines())
+    void unreadableVolumeIsAWarning(@TempDir Path elsewhere) throws IOException {
+        Files.move(root, elsewhere.resolve("gone"));
+        assertThat(lines(warnings()))
                 .singleElement()
                 .asString()
                 .startsWith("cannot read the free space of the volume of ");
@@ -333,8 +329,7 @@ class HealthOfLoopsTest {
     private WarningsPage warnings() {
         return new WarningsPage(
                 partitions,
-                root,
-                new DiskPressure(room, partitions),
+                new DiskPressure(partitions),
                 LAG_LIMIT_MS,
                 session,
                 new LagTrend(LAG_LIMIT_MS),

@@ -3,9 +3,9 @@ package io.tidemark.broker.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.broker.storage.directory.ReadErrors;
 import io.tidemark.broker.storage.io.DamagedLogException;
 import io.tidemark.broker.storage.scrub.Copy;
-import io.tidemark.broker.storage.scrub.ReadErrors;
 import io.tidemark.broker.storage.scrub.SegmentRepair;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;

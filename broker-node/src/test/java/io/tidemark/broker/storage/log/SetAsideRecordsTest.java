@@ -110,7 +110,7 @@ class SetAsideRecordsTest {
     void problemNamesThePartitionWithoutCallingItOutOfService() throws IOException {
         SetAsideRecords aside = write(new SimDisk(new Random(1)), Path.of("/data"));
         Path range = directory.keepRecords(NAME, log, 25).directory();
-        assertThat(new SetAsideReport(aside).problems())
+        assertThat(new SetAsideReport(() -> List.of(aside)).problems())
                 .singleElement()
                 .asString()
                 .contains(NAME.toString(), "offsets 25 to 29", range.toString())

@@ -57,6 +57,7 @@ public final class Balancer {
         boolean news = image.retiring() != seen.retiring()
                 || image.configs() != seen.configs()
                 || image.undo() != seen.undo()
+                || image.disks() != seen.disks()
                 || image.brokers() != seen.brokers();
         long replicas = image.brokers().keySet().stream()
                 .mapToLong(id -> image.partitionsOf(id).size())
@@ -78,7 +79,9 @@ public final class Balancer {
         Planner.Plan plan = Planner.plan(image, loads, timers, now, wall);
         timers = plan.timers();
         busy = plan.busy() || purge.isPresent();
-        return Stream.concat(purge.stream(), plan.commands().stream()).toList();
+        return Stream.of(purge.stream().toList(), Rebuilds.due(image, loads, now, wall), plan.commands())
+                .<QuorumCommand>flatMap(List::stream)
+                .toList();
     }
 
     private static EarlyPurge early(ClusterImage image, QuorumCommand.PurgeTopics purge) {

@@ -13,6 +13,7 @@ final class Node {
 
     final boolean present;
     final boolean retiring;
+    private final boolean cordoned;
     /** Null if it has not reported. */
     final Loads.OfBroker report;
 
@@ -32,6 +33,7 @@ final class Node {
         this.rack = state == null ? null : state.rack();
         this.present = state != null && state.active();
         this.retiring = image.retiring().contains(id);
+        this.cordoned = image.disks().isCordoned(id);
         this.report = report;
         this.used = report == null ? 0 : capacity() - report.disk().free() - report.logBytes();
     }
@@ -46,7 +48,9 @@ final class Node {
     }
 
     boolean hasRoom(Part part, double limit) {
-        return capacity() <= 0 || !report.disk().lacksReserve() && used + leaving + part.bytes < limit * capacity();
+        return !cordoned
+                && (capacity() <= 0
+                        || !report.disk().lacksReserve() && used + leaving + part.bytes < limit * capacity());
     }
 
     /** The bytes of that partition which it has reported. */

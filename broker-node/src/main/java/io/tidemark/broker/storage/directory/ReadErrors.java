@@ -1,4 +1,4 @@
-package io.tidemark.broker.storage.scrub;
+package io.tidemark.broker.storage.directory;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,104 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.api.admin.AdminApis;
+import io.tidemark.broker.api.admin.DescribeLogDirsHandler;
+import io.tidemark.broker.api.admin.DiskRequests;
+import io.tidemark.broker.disks.DiskKeeper;
+import io.tidemark.broker.disks.DiskOrders;
+import io.tidemark.broker.health.DriveHealth;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.directory.LogDirectory;
+import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.config.DiskConfig;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.MonoClock;
+import java.util.List;
+
+/** Connects the data directories of a broker with the {@link DiskKeeper}, and with the requests and pages about them. */
+final class DiskWiring implements Part {
+    private static final long FULL_RETRY_MS = 10_000;
+
+    private final BrokerContext broker;
+    private final List<DataDrive> drives;
+    private final BrokerThreads threads;
+    private final Partitions partitions;
+    private final DiskKeeper keeper;
+    private final DiskOrders orders;
+
+    DiskWiring(
+            BrokerContext broker, Storage storage, BrokerThreads threads, QuorumWiring quorum, Partitions partitions) {
+        this.broker = broker;
+        this.drives = storage.drives();
+        this.threads = threads;
+        this.partitions = partitions;
+        this.keeper = new DiskKeeper(
+                new DiskKeeper.Ports(
+                        broker.id(),
+                        broker.epoch(),
+                        broker.image(),
+                        quorum.link(),
+                        partitions,
+                        threads.isrChanges(),
+                        MonoClock.SYSTEM,
+                        quorum.history()::unknownTopics,
+                        broker.fatal()),
+                broker.config().disks(),
+                drives);
+        this.orders = new DiskOrders(keeper);
+        drives.forEach(drive -> drive.onFailure(keeper::failed));
+        storage.onStuck(this::stuck);
+    }
+
+    /** D5: the partitions of the other disks on that loop are stuck too. */
+    private void stuck(Thread thread) {
+        if (partitions.loops().stream().anyMatch(loop -> loop.thread() == thread)) {
+            broker.fatal()
+                    .accept("the event loop " + thread.getName() + " hangs in a disk for "
+                            + DiskConfig.FAILURE_TIMEOUT);
+        }
+    }
+
+    DiskRequests requests() {
+        return new DiskRequests(broker.id(), broker.config().disks(), broker.image(), orders);
+    }
+
+    @Override
+    public void register(Registry registry) {
+        AdminApis.registerLogDirs(
+                registry.apis(),
+                new DescribeLogDirsHandler(broker.id(), broker.image(), partitions, drives, keeper::isCordoned),
+                requests());
+        DriveHealth health = new DriveHealth(drives);
+        registry.health().add(health);
+        if (drives.size() > 1) {
+            registry.health().problems(health::problems);
+            registry.jobs().every(FULL_RETRY_MS, "open a full disk again", this::reopenFull);
+        }
+    }
+
+    /** D5: a full disk has not failed. Opening it frees its reserve, so that retention and moves can make room. */
+    private void reopenFull() {
+        for (DataDrive drive : drives) {
+            LogDirectory last = drive.directory();
+            if (last != null && last.failed() && drive.room.explains(last.failure())) {
+                orders.online(drive.path().toString(), false);
+            }
+        }
+    }
+
+    @Override
+    public void start() {
+        threads.punctually(DiskKeeper.TICK_MS, keeper::tick);
+        keeper.tick();
+    }
+
+    @Override
+    public void onImage(ClusterImage image, Removal unknownTopics) {
+        keeper.onImage(image);
+    }
+
+    @Override
+    public void close() {
+        keeper.stop();
+    }
+}

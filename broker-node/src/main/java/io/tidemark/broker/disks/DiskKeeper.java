@@ -1,0 +1,350 @@
+package io.tidemark.broker.disks;
+
+import com.google.common.collect.Maps;
+import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.directory.LogDirectory;
+import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.broker.storage.directory.SpareFolder;
+import io.tidemark.config.DiskConfig;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.BrokerDisks;
+import io.tidemark.model.metadata.BrokerKeys;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.DiskReport;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.Site;
+import io.tidemark.node.MonoClock;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the controllers how the broker's directories differ from the metadata, and acts on that metadata once nothing
+ * differs. It works in rounds, one at a time:
+ *
+ * <pre>
+ *   1. looks at the drives, and at the replicas on their loops; those of a failed directory have ended by then
+ *   2. if anything differs: reports it, and waits for the metadata that has the report
+ *   3. otherwise: removes spare logs, answers orders, and begins the next move
+ * </pre>
+ *
+ * The public methods may be called on any thread.
+ */
+public final class DiskKeeper {
+    /** Time between two calls of {@link #tick}. */
+    public static final long TICK_MS = 1_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskKeeper.class);
+    /** After a move, the free bytes are measured anew before they cause another. */
+    private static final long EVEN_AFTER_MS = 3_000;
+
+    /**
+     * @param newest returns an image that no loop is ahead of
+     * @param thread runs one task at a time, and never waits for a disk
+     * @param unassigned returns how to remove a log that the metadata no longer has
+     * @param fatal receives the reason when the broker cannot continue
+     */
+    public record Ports(
+            int brokerId,
+            LongSupplier epoch,
+            Supplier<ClusterImage> newest,
+            QuorumPort quorum,
+            Partitions partitions,
+            Executor thread,
+            MonoClock clock,
+            Supplier<Removal> unassigned,
+            Consumer<String> fatal) {}
+
+    /** What a round began with. */
+    private record Round(
+            ClusterImage image,
+            BrokerDisks disks,
+            DriveStates.Look look,
+            Map<PartitionId, String> wanted,
+            List<DiskEvening.Pair> uneven) {}
+
+    final Ports ports;
+    final List<? extends Drive> drives;
+    final DriveStates states;
+    final MoveQueue moves = new MoveQueue();
+    private final DiskConfig config;
+    private final List<CompletableFuture<Void>> awaiting = new ArrayList<>();
+
+    /** The loops have been given this one. */
+    private volatile ClusterImage image = ClusterImage.EMPTY;
+
+    private volatile long awaitedIndex;
+    private volatile boolean stopped;
+    private boolean busy;
+    private boolean again;
+    /** True while the last report has no answer, so that it may still take effect. */
+    private boolean unsure;
+
+    private long revision;
+    private long attempts;
+    private long unreportedMs;
+    private long evenFromMs = Long.MIN_VALUE;
+
+    public DiskKeeper(Ports ports, DiskConfig config, List<? extends Drive> drives) {
+        this.ports = ports;
+        this.config = config;
+        this.drives = drives;
+        this.states = new DriveStates(drives, config.rebuildDelayMs());
+    }
+
+    /** Call this after the image was published to the loops. */
+    public void onImage(ClusterImage newer) {
+        ClusterImage older = image;
+        image = newer;
+        ports.partitions
+                .loop(0)
+                .ports()
+                .quotas()
+                .disks()
+                .rate(Long.parseLong(setting(DiskConfig.MOVE_RATE, config.moveRate())));
+        if (older.index() < awaitedIndex || older.configs() != newer.configs() || older.disks() != newer.disks()) {
+            wake();
+        }
+    }
+
+    /** Call this when a directory has failed. */
+    public void failed() {
+        ports.partitions.loops().forEach(loop -> loop.post(loop::dropOffline));
+        wake();
+    }
+
+    public void tick() {
+        ports.thread.execute(() -> {
+            List<LogDirectory> unreported = states.unreported(states.look());
+            unreportedMs = unreported.isEmpty() ? 0 : unreportedMs + TICK_MS;
+            if (unreportedMs > config.failureTimeoutMs() + TICK_MS) {
+                end(unreported.get(0), "the controllers could not be told within " + DiskConfig.FAILURE_TIMEOUT);
+            }
+            round();
+        });
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+
+    public boolean isCordoned(Path directory) {
+        return DiskConfig.cordons(setting(DiskConfig.CORDONED, config.cordoned()), directory);
+    }
+
+    /** Earlier versions stored values unchecked. */
+    private String setting(String key, Object ofFile) {
+        String value = BrokerKeys.value(ports.newest.get(), ports.brokerId, key);
+        return value != null && BrokerKeys.legal(key, value) ? value : ofFile.toString();
+    }
+
+    ClusterImage image() {
+        return image;
+    }
+
+    /** Null unless the metadata has this incarnation. */
+    BrokerDisks disks(ClusterImage of) {
+        BrokerState self = of.broker(ports.brokerId);
+        return self == null || self.epoch() != ports.epoch.getAsLong()
+                ? null
+                : of.disks().of(self);
+    }
+
+    /** Completes on the keeper's thread when the metadata has the drives as they are. */
+    CompletableFuture<Void> whenSettled() {
+        wake();
+        return whenSettledLater();
+    }
+
+    /** The same, but begins no round. */
+    CompletableFuture<Void> whenSettledLater() {
+        CompletableFuture<Void> settled = new CompletableFuture<>();
+        awaiting.add(settled);
+        return settled;
+    }
+
+    void wake() {
+        ports.thread.execute(this::round);
+    }
+
+    private void end(LogDirectory failed, String why) {
+        if (!stopped) {
+            stopped = true;
+            ports.fatal.accept("the data directory " + failed.path() + " failed, and " + why + ": " + failed.failure());
+        }
+    }
+
+    private void round() {
+        ClusterImage now = image;
+        BrokerDisks disks = disks(now);
+        DriveStates.Look look = states.look();
+        if (look.serving().isEmpty() && drives.size() > 1) {
+            end(look.failed().get(0), "no other is left");
+        }
+        again = busy;
+        if (stopped
+                || busy
+                || disks == null
+                || now.index() < awaitedIndex
+                || now.level() < MetadataLevel.DISKS
+                || look.serving().isEmpty()
+                || now.disks().of(ports.brokerId) == null
+                        && !unsure
+                        && !isCordoned(drives.get(0).path())) {
+            return;
+        }
+        busy = true;
+        Map<PartitionId, String> wanted = moves.wanted(disks);
+        Round round = new Round(now, disks, look, wanted, uneven(look, wanted));
+        Set<PartitionId> others = round.uneven.isEmpty()
+                ? look.serving().values().stream()
+                        .flatMap(one -> one.spare().stream())
+                        .map(SpareFolder::id)
+                        .collect(Collectors.toSet())
+                : now.partitionsOf(ports.brokerId);
+        Sighting.survey(
+                        ports.brokerId,
+                        ports.partitions,
+                        !states.unreported(look).isEmpty(),
+                        wanted,
+                        others)
+                .thenComposeAsync(seen -> surveyed(round, seen), ports.thread)
+                .whenCompleteAsync(
+                        (nothing, problem) -> {
+                            busy = false;
+                            if (problem != null) {
+                                LOG.error("cannot look after the data directories; the broker retries", problem);
+                            } else if (again) {
+                                round();
+                            }
+                        },
+                        ports.thread);
+    }
+
+    private List<DiskEvening.Pair> uneven(DriveStates.Look look, Map<PartitionId, String> wanted) {
+        long nowMs = ports.clock.now().ms();
+        if (!wanted.isEmpty() || look.serving().values().stream().anyMatch(LogDirectory::switching)) {
+            evenFromMs = nowMs + EVEN_AFTER_MS;
+        }
+        return nowMs < evenFromMs || !Boolean.parseBoolean(setting(DiskConfig.BALANCE, config.balances()))
+                ? List.of()
+                : DiskEvening.uneven(look.serving().values().stream()
+                        .map(one -> DriveStates.state(one, this::isCordoned))
+                        .toList());
+    }
+
+    private CompletionStage<Void> surveyed(Round round, Map<PartitionId, Sighting> seen) {
+        List<DiskReport> reports = states.reports(
+                round.look, round.disks, this::isCordoned, ports.clock.now().ms());
+        BrokerDisks after =
+                round.disks.with(0, reports.stream().map(DiskReport::disk).toList());
+        Map<PartitionId, Site> sites = MoveQueue.sites(round.disks, round.wanted, seen, round.look.serving(), unsure);
+        if (stopped) {
+            return CompletableFuture.completedFuture(null);
+        } else if (!unsure && sites.isEmpty() && after.disks().equals(round.disks.disks())) {
+            return settle(round, seen);
+        }
+        round.look.serving().values().forEach(ports.partitions.directories()::add);
+        List<String> news = DriveStates.news(round.look, round.disks, after);
+        String reason = news.isEmpty()
+                ? sites.isEmpty() ? "the free space of its disks" : "replicas move between its disks"
+                : String.join("; ", news);
+        unsure = true;
+        return ports.quorum
+                .submit(new QuorumCommand.ReportDisks(
+                        ports.brokerId, ports.epoch.getAsLong(), ++revision, reports, sites, reason))
+                .handleAsync(
+                        (answer, failure) -> {
+                            if (answer != null && answer.reply() instanceof QuorumReply.Done) {
+                                news.forEach(LOG::info);
+                                unsure = false;
+                                awaitedIndex = answer.index();
+                            } else {
+                                LOG.warn(
+                                        "cannot tell the controllers of the data directories, retrying: {}",
+                                        answer == null ? failure.toString() : answer.reply());
+                            }
+                            again = !unsure;
+                            return null;
+                        },
+                        ports.thread);
+    }
+
+    private CompletionStage<Void> settle(Round round, Map<PartitionId, Sighting> seen) {
+        states.confirm(round.look, round.disks);
+        round.look
+                .serving()
+                .values()
+                .forEach(one -> SpareLogs.sweep(one, round.image, round.disks, seen, ports.unassigned.get()));
+        moves.settle(round.disks, round.wanted, seen);
+        if (round.look.equals(states.look())) {
+            List<CompletableFuture<Void>> settled = List.copyOf(awaiting);
+            awaiting.clear();
+            settled.forEach(one -> one.complete(null));
+        }
+        even(round, seen);
+        // An order that waits for a moment without moves goes first.
+        if (awaiting.isEmpty()) {
+            moves.next(seen, round.look.serving(), ports.clock.now().ms())
+                    .ifPresent(id -> begin(id, round.disks.site(id), round.look));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private void even(Round round, Map<PartitionId, Sighting> seen) {
+        for (DiskEvening.Pair pair : round.uneven) {
+            evenFromMs = ports.clock.now().ms() + EVEN_AFTER_MS;
+            Optional<PartitionId> best = DiskEvening.best(
+                    pair,
+                    Maps.transformValues(
+                            Maps.filterValues(
+                                    seen,
+                                    replica -> replica.movable()
+                                            && replica.directory()
+                                                    .equals(pair.from().id())),
+                            Sighting::bytes));
+            if (best.isPresent()) {
+                LOG.info(
+                        "{} is {} % full and {} only {} %: moving a replica",
+                        pair.from().name(),
+                        Math.round(100 * pair.from().filled(0)),
+                        pair.to().name(),
+                        Math.round(100 * pair.to().filled(0)));
+                moves.order(best.get(), pair.to().id());
+                again = true;
+                return;
+            }
+        }
+    }
+
+    private void begin(PartitionId id, Site site, DriveStates.Look look) {
+        String name = ports.epoch.getAsLong() + "x" + ++attempts;
+        PartitionLoop loop = ports.partitions.loopOf(id);
+        loop.post(() -> {
+            PartitionHost host = loop.host(id);
+            BrokerDisks newest = disks(ports.newest.get());
+            // The replica may have left the broker and come back meanwhile, without a target.
+            if (host != null && newest != null && newest.site(id).equals(site)) {
+                host.moveTo(look.serving().get(site.target()), name, this::wake);
+            }
+        });
+    }
+}

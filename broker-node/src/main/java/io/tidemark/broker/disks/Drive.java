@@ -1,0 +1,32 @@
+package io.tidemark.broker.disks;
+
+import io.tidemark.broker.storage.directory.BrokenMoves;
+import io.tidemark.broker.storage.directory.LogDirectory;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** One entry of {@code log.dirs}, whichever disk is mounted there. */
+public interface Drive {
+    Path path();
+
+    /** What was opened here last, also if it has failed since; null if nothing could be opened. */
+    LogDirectory directory();
+
+    /** Why it is offline, or was so last. */
+    String problem();
+
+    /**
+     * Recovers the directory on other threads, once no call of its earlier use is left (D7).
+     *
+     * @param format true to format it first, if it is empty
+     * @param taken the ids that it must not have
+     */
+    CompletableFuture<Void> reopen(boolean format, BrokenMoves moves, Set<String> taken);
+
+    /** Null while it is offline. */
+    default LogDirectory serving() {
+        LogDirectory directory = directory();
+        return directory == null || directory.failed() ? null : directory;
+    }
+}

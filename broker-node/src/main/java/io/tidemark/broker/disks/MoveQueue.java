@@ -1,0 +1,144 @@
+package io.tidemark.broker.disks;
+
+import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.directory.LogDirectory;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.BrokerDisks;
+import io.tidemark.model.metadata.Site;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The moves between the disks of a broker, from their order until the metadata has their end (D9). The metadata is the
+ * queue, so it survives a restart. Called on the keeper's thread only.
+ */
+final class MoveQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(MoveQueue.class);
+    private static final long RETRY_MS = 1_000;
+
+    /** An order that the metadata does not have yet. */
+    private record Wish(String directory, CompletableFuture<Void> noted) {}
+
+    private final Map<PartitionId, Wish> wishes = new TreeMap<>();
+    private final Map<PartitionId, Long> triedMs = new HashMap<>();
+    private Map<PartitionId, Site> sites;
+    private final Map<PartitionId, String> noted = new TreeMap<>();
+
+    /** Completes when the metadata has the move, or when the replica is in that directory. */
+    CompletableFuture<Void> order(PartitionId id, String directory) {
+        Wish earlier = wishes.get(id);
+        Wish wish = new Wish(directory, earlier == null ? new CompletableFuture<>() : earlier.noted);
+        wishes.put(id, wish);
+        return wish.noted;
+    }
+
+    /** Returns the directory that each replica is to go to, or to stay in. */
+    Map<PartitionId, String> wanted(BrokerDisks disks) {
+        if (sites != disks.sites()) {
+            sites = disks.sites();
+            noted.clear();
+            for (Map.Entry<PartitionId, Site> site : disks.sites()) {
+                if (site.getValue().moving()) {
+                    noted.put(site.getKey(), site.getValue().target());
+                }
+            }
+            triedMs.keySet().retainAll(noted.keySet());
+        }
+        Map<PartitionId, String> wanted = new TreeMap<>(noted);
+        wishes.forEach((id, wish) -> wanted.put(id, wish.directory));
+        return wanted;
+    }
+
+    /**
+     * Returns the sites to report.
+     *
+     * @param all true to include those that {@code disks} has, because a report without an answer may have changed them
+     */
+    static Map<PartitionId, Site> sites(
+            BrokerDisks disks,
+            Map<PartitionId, String> wanted,
+            Map<PartitionId, Sighting> seen,
+            Map<String, LogDirectory> serving,
+            boolean all) {
+        Map<PartitionId, Site> sites = new TreeMap<>();
+        wanted.forEach((id, directory) -> {
+            Sighting replica = seen.get(id);
+            Site known = disks.site(id);
+            if (replica != null && !replica.renaming()) {
+                boolean moves = !replica.directory().equals(directory)
+                        && serving.containsKey(directory)
+                        && (known.target().equals(directory)
+                                || serving.get(directory).isFreeFor(id));
+                String target = moves ? directory : "";
+                if (all
+                        || !known.directory().equals(replica.directory())
+                        || !known.target().equals(target)) {
+                    sites.put(id, new Site(replica.directory(), target, 0));
+                }
+            }
+        });
+        return sites;
+    }
+
+    /** Answers the orders of a survey after which nothing was to be reported. */
+    void settle(BrokerDisks disks, Map<PartitionId, String> wanted, Map<PartitionId, Sighting> seen) {
+        for (PartitionId id : List.copyOf(wishes.keySet())) {
+            String directory = wishes.get(id).directory;
+            Site site = disks.site(id);
+            if (!directory.equals(wanted.get(id))) {
+                continue;
+            }
+            if (!disks.isOnline(directory) || disks.isOffline(id)) {
+                wishes.remove(id)
+                        .noted
+                        .completeExceptionally(
+                                new DiskRefusal(Errors.KAFKA_STORAGE_ERROR, "a directory of this move is offline"));
+            } else if (!seen.containsKey(id)) {
+                wishes.remove(id)
+                        .noted
+                        .completeExceptionally(
+                                new DiskRefusal(Errors.REPLICA_NOT_AVAILABLE, "this broker has no such replica"));
+            } else if (directory.equals(site.moving() ? site.target() : site.directory())) {
+                wishes.remove(id).noted.complete(null);
+            }
+        }
+    }
+
+    /** Returns the replica whose copy begins now. One runs at a time, and one that fails lets the others pass. */
+    Optional<PartitionId> next(Map<PartitionId, Sighting> seen, Map<String, LogDirectory> serving, long nowMs) {
+        if (seen.values().stream().anyMatch(replica -> !replica.target().isEmpty())) {
+            return Optional.empty();
+        }
+        Optional<PartitionId> next = noted.keySet().stream()
+                .filter(id -> seen.containsKey(id)
+                        && seen.get(id).movable()
+                        && !wishes.containsKey(id)
+                        && triedMs.getOrDefault(id, Long.MIN_VALUE) <= nowMs - RETRY_MS
+                        && serving.get(noted.get(id)).isFreeFor(id))
+                .min(Comparator.comparing(id -> triedMs.getOrDefault(id, Long.MIN_VALUE)));
+        next.ifPresent(id -> triedMs.put(id, nowMs));
+        return next.filter(id -> fitsOrIsDropped(id, seen.get(id), serving.get(noted.get(id))));
+    }
+
+    private boolean fitsOrIsDropped(PartitionId id, Sighting replica, LogDirectory target) {
+        DiskRoom room = target.room();
+        if (room.totalBytes() == 0 || replica.bytes() < room.freeBytes() - room.reserveBytes()) {
+            return true;
+        }
+        LOG.warn(
+                "the move of {} is cancelled: {} has no room for its {} bytes besides its reserve",
+                id,
+                target.path(),
+                replica.bytes());
+        order(id, replica.directory());
+        return false;
+    }
+}

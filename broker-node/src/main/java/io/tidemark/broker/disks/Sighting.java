@@ -1,0 +1,78 @@
+package io.tidemark.broker.disks;
+
+import com.google.common.collect.Sets;
+import io.tidemark.broker.core.replica.Replica;
+import io.tidemark.broker.partition.LogMove;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.SeatReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A running replica, as its loop has seen it.
+ *
+ * @param target the id of the directory that it is being copied to; "" if none
+ * @param renaming true if nobody can say in which of the two it is
+ * @param movable false while it is damaged or out of service
+ * @param inSync what its log holds if it is in the ISR; else null
+ */
+record Sighting(String directory, String target, boolean renaming, boolean movable, long bytes, SeatReport inSync) {
+    static Sighting of(int broker, PartitionHost host) {
+        LogMove move = host.move();
+        Replica replica = host.replica();
+        boolean sound = !host.failed() && host.state() != null && replica.damage() == null;
+        return new Sighting(
+                host.directory().id(),
+                move == null ? "" : move.target().id(),
+                move != null && move.renaming(),
+                sound,
+                host.sizeInBytes(),
+                sound && host.state().isr().contains(broker)
+                        ? new SeatReport(broker, host.id(), replica.logStart(), replica.logEnd(), replica.epochs())
+                        : null);
+    }
+
+    /**
+     * Looks at replicas on their loops, after all the metadata that was published before.
+     *
+     * @param dropOffline true to end the partitions of failed directories first
+     * @param wanted where replicas belong; a move that leads elsewhere is cancelled
+     * @param others further replicas to look at
+     */
+    static CompletableFuture<Map<PartitionId, Sighting>> survey(
+            int broker,
+            Partitions partitions,
+            boolean dropOffline,
+            Map<PartitionId, String> wanted,
+            Set<PartitionId> others) {
+        Map<PartitionId, Sighting> seen = new ConcurrentHashMap<>();
+        List<CompletableFuture<Void>> loops = new ArrayList<>();
+        for (PartitionLoop loop : partitions.loops()) {
+            loops.add(CompletableFuture.runAsync(
+                    () -> {
+                        if (dropOffline) {
+                            loop.dropOffline();
+                        }
+                        for (PartitionId id : Sets.union(wanted.keySet(), others)) {
+                            PartitionHost host = loop.host(id);
+                            if (host != null) {
+                                if (host.move() != null
+                                        && !host.move().target().id().equals(wanted.get(id))) {
+                                    host.stopMoving();
+                                }
+                                seen.put(id, of(broker, host));
+                            }
+                        }
+                    },
+                    loop::post));
+        }
+        return CompletableFuture.allOf(loops.toArray(CompletableFuture[]::new)).thenApply(done -> seen);
+    }
+}

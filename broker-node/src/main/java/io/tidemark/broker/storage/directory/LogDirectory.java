@@ -1,0 +1,218 @@
+package io.tidemark.broker.storage.directory;
+
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.Gate;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.OpenedLog;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.DiskReport;
+import io.tidemark.model.metadata.DiskState;
+import io.tidemark.model.metadata.HiddenName;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+
+/**
+ * One data directory as its partitions use it, from its recovery until it fails (D1). A disk that returns gets a new
+ * one. Thread-safe.
+ */
+public final class LogDirectory {
+    /**
+     * @param blocking runs the blocking work that a partition pauses for
+     * @param flushes runs the syncs that nothing waits for
+     * @param syncs runs the syncs that acknowledgements wait for
+     * @param readers runs disk reads during which the partition continues
+     */
+    public record Workers(Executor blocking, Executor flushes, Executor syncs, Executor readers) {}
+
+    /** @param own false if the last run did not have the log, so that somebody has brought it */
+    public record Recovered(DataDirectory.FoundLog found, OpenedLog opened, boolean own) {}
+
+    private final String id;
+    private final LogStore logs;
+    private final Workers workers;
+    private final ReadErrors readErrors = new ReadErrors();
+    private final AtomicReference<IOException> failure = new AtomicReference<>();
+    /** The recovered logs that no partition has taken. */
+    private final Map<PartitionId, Recovered> waiting = new ConcurrentSkipListMap<>();
+    /** The moves that have begun their renames, and are not done with this directory. */
+    final AtomicInteger switches = new AtomicInteger();
+
+    private final Set<SpareFolder> deleting = ConcurrentHashMap.newKeySet();
+    private volatile DiskReport found;
+
+    /** @param onFailure called once, on any thread, with the log in which the failure showed, or null; must not block */
+    public LogDirectory(
+            String id,
+            DataDirectory files,
+            DiskRoom room,
+            Workers workers,
+            BiConsumer<LogName, IOException> onFailure) {
+        this.id = id;
+        this.workers = workers;
+        this.logs = new LogStore(files, files.root, room, (log, problem) -> {
+            if (failure.compareAndSet(null, problem)) {
+                onFailure.accept(log, problem);
+            }
+        });
+    }
+
+    /** For the only directory of a broker, whose failures the store reports. */
+    public LogDirectory(LogStore logs, Workers workers) {
+        this.id = "";
+        this.logs = logs;
+        this.workers = workers;
+    }
+
+    /**
+     * Blocking: takes all logs after their recovery, before anything is written to them (B1, rule 5).
+     *
+     * @param synced true if this run acknowledges only synced records (B16)
+     */
+    public void recovered(int brokerId, List<Recovered> all, boolean synced) throws IOException {
+        DataDirectory files = files();
+        files.allLogsOpened(synced);
+        logs.spare.addAll(SpareFolder.list(files.disk, path()));
+        all.forEach(log -> waiting.put(log.found().id(), log));
+        found = new DiskReport(
+                new DiskState(
+                        id,
+                        path().toString(),
+                        DiskState.Status.ONLINE,
+                        false,
+                        room().totalBytes(),
+                        room().freeBytes(),
+                        files.evidence(synced)),
+                files.cleanBrokerEpoch().orElse(-1),
+                files.nothingLost(synced),
+                files.state(),
+                all.stream()
+                        .map(log -> log.opened().report(brokerId, log.found().id()))
+                        .toList());
+    }
+
+    /** What the recovery has found. */
+    public DiskReport found() {
+        return found;
+    }
+
+    public String id() {
+        return id;
+    }
+
+    public Path path() {
+        return files().root;
+    }
+
+    public DataDirectory files() {
+        return logs.directory;
+    }
+
+    public LogStore logs() {
+        return logs;
+    }
+
+    public DiskRoom room() {
+        return logs.room();
+    }
+
+    public Workers workers() {
+        return workers;
+    }
+
+    public ReadErrors readErrors() {
+        return readErrors;
+    }
+
+    public void fail(Throwable problem) {
+        logs.failed(null, problem instanceof IOException disk ? disk : new IOException(problem));
+    }
+
+    /** Null unless it has failed. */
+    public IOException failure() {
+        return failure.get();
+    }
+
+    public boolean failed() {
+        return failure() != null;
+    }
+
+    public List<Recovered> waiting() {
+        return List.copyOf(waiting.values());
+    }
+
+    /** Hands out a recovered log once; null afterwards, and if there is none. */
+    public Recovered take(PartitionId log) {
+        return waiting.remove(log);
+    }
+
+    /** Removes a recovered log in the background, unless a partition has taken it. */
+    public void remove(PartitionId log, Removal removal) {
+        Recovered taken = take(log);
+        if (taken != null) {
+            beside(() -> logs.remove(
+                    logs.found(taken.found().name(), log), taken.opened().log(), removal));
+        }
+    }
+
+    public List<SpareFolder> spare() {
+        return List.copyOf(logs.spare);
+    }
+
+    /** Deletes the folder in the background. {@link #spare} has it until that is durable. */
+    public void delete(SpareFolder folder) {
+        if (deleting.add(folder)) {
+            beside(() -> {
+                erase(folder);
+                deleting.remove(folder);
+            });
+        }
+    }
+
+    void erase(SpareFolder folder) throws IOException {
+        Disk disk = files().disk;
+        if (disk.exists(folder.path())) {
+            // Renamed first, because a folder that is half deleted must never become a log.
+            Path doomed = path().resolve(HiddenName.of(folder.id().topicId()) + "."
+                    + folder.id().partition() + "." + folder.move() + "."
+                    + folder.committed().end() + "-delete");
+            disk.delete(doomed);
+            disk.rename(folder.path(), doomed);
+            disk.delete(doomed);
+        }
+        logs.spare.remove(folder);
+    }
+
+    /** True if nothing here could pass for that log after a crash, so that it may be noted as its target (D9). */
+    public boolean isFreeFor(PartitionId log) {
+        return !logs.claims.has(log)
+                && logs.spare.stream()
+                        .noneMatch(one -> one.kind() == SpareFolder.Kind.FUTURE
+                                && one.id().equals(log));
+    }
+
+    /** True while {@link #spare} may lack a folder of a move. */
+    public boolean switching() {
+        return switches.get() > 0;
+    }
+
+    /** Runs work whose failure is that of the directory. */
+    void beside(Gate.Action work) {
+        workers.blocking().execute(() -> {
+            try {
+                work.run();
+            } catch (IOException | UncheckedIOException e) {
+                fail(e);
+            }
+        });
+    }
+}

@@ -1,0 +1,37 @@
+package io.tidemark.broker.storage.directory;
+
+import io.tidemark.broker.storage.io.Gate;
+import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.broker.storage.io.RoutedIndex;
+import io.tidemark.broker.storage.log.SegmentLog;
+import java.io.IOException;
+
+/** Ties an open log to the folder, the index and the checkpoints of its data directory. A move ties it to another (D9). */
+final class LogMount implements SegmentLog.CheckpointGuard {
+    final MovableFolder folder;
+    private volatile OffsetIndex index;
+    private volatile SegmentLog.CheckpointGuard checkpoints;
+
+    LogMount(MovableFolder folder) {
+        this.folder = folder;
+    }
+
+    void tie(OffsetIndex other, SegmentLog.CheckpointGuard guard) {
+        index = other;
+        checkpoints = guard;
+    }
+
+    OffsetIndex index() {
+        return new RoutedIndex(Gate.OPEN, () -> index);
+    }
+
+    @Override
+    public void beforeCut(long recoveryPoint, long end) throws IOException {
+        checkpoints.beforeCut(recoveryPoint, end);
+    }
+
+    @Override
+    public void beforeLoss() throws IOException {
+        checkpoints.beforeLoss();
+    }
+}

@@ -1,0 +1,103 @@
+package io.tidemark.broker.sim;
+
+import io.tidemark.broker.storage.directory.SyncNotes;
+import io.tidemark.broker.storage.io.Boot;
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.log.MemoryOffsetIndex;
+import io.tidemark.broker.storage.log.SimDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Random;
+
+/** One disk of a machine. It can die, hang, come back without what was unsynced, or be replaced. */
+final class Volume implements SimDisk.Faults {
+    final Path root;
+    SimDisk disk;
+    MemoryOffsetIndex index = new MemoryOffsetIndex();
+    /** Null while it is not formatted. */
+    String id;
+
+    boolean dead;
+    boolean hangs;
+    /** It dies at this operation from now; 0 for never. */
+    int diesAfter;
+    /** Runs once, between the two renames of a move to this disk; null for nothing. */
+    Runnable beforeArrival;
+    /** Bytes of the disk that other files take. */
+    long ballast;
+
+    private final Machine machine;
+    /** Holds the notes of syncs, whose writes do not count as operations that faults can hit. */
+    private final SimDisk notes = new SimDisk(new Random(0));
+
+    private final Random random;
+    private int mounts;
+
+    Volume(Machine machine, Path root, Random random) {
+        this.machine = machine;
+        this.root = root;
+        this.random = random;
+        blank();
+        format();
+    }
+
+    private void blank() {
+        disk = new SimDisk(random);
+        disk.faults(this);
+        disk.createDirectory(root);
+    }
+
+    void format() {
+        id = "directory-" + machine.id() + root + "-" + mounts;
+    }
+
+    Boot boot() {
+        return new Boot(machine.boot().mount() + (mounts == 0 ? "" : " mount " + mounts), "");
+    }
+
+    /** Returns the disk for a directory that is opened. */
+    Disk watched() throws IOException {
+        return new SyncNotes(notes, root, boot()).watch(disk);
+    }
+
+    void mountAgain(boolean replaced) {
+        mounts++;
+        dead = false;
+        hangs = false;
+        diesAfter = 0;
+        if (replaced) {
+            blank();
+            index = new MemoryOffsetIndex();
+            id = null;
+        } else {
+            disk.loseUnwritten();
+            disk.losePower();
+            index.crash();
+        }
+    }
+
+    boolean broken() {
+        return dead || hangs || id == null;
+    }
+
+    @Override
+    public void before(SimDisk.Operation operation, Path path, int bytes) throws IOException {
+        if (beforeArrival != null
+                && operation == SimDisk.Operation.RENAME
+                && path.toString().endsWith("-future")) {
+            Runnable once = beforeArrival;
+            beforeArrival = null;
+            once.run();
+        }
+        machine.trouble().before(operation, path, bytes);
+        beforeDirectory(path);
+    }
+
+    @Override
+    public void beforeDirectory(Path directory) throws IOException {
+        dead |= diesAfter > 0 && --diesAfter == 0;
+        if (dead) {
+            throw new IOException("input/output error");
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.tidemark.model.metadata;
+
+import java.util.List;
+
+/**
+ * What a broker tells of one data directory. The evidence counts only in a {@link QuorumCommand.RegisterBroker}, which
+ * explains it.
+ *
+ * @param logs all its logs if the directory has just been opened; else none
+ */
+public record DiskReport(
+        DiskState disk,
+        long previousBrokerEpoch,
+        boolean nothingCut,
+        QuorumCommand.DirectoryState doubts,
+        List<SeatReport> logs) {
+    /** @param complete true if the broker could read every directory of {@code log.dirs} (D6) */
+    public record All(List<DiskReport> disks, boolean complete) {
+        public static final All NONE = new All(List.of(), true);
+    }
+
+    /** Reports without evidence, so that no log counts as intact. */
+    public DiskReport(DiskState disk, List<SeatReport> logs) {
+        this(disk, -1, false, QuorumCommand.DirectoryState.UNKNOWN, logs);
+    }
+}
