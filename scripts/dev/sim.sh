@@ -17,7 +17,8 @@
 #                 from 6000000000 on, one plot of transactions is the only fault; from 7000000000 on, each seed draws
 #                 slow machines, transactions, compaction and snapshots of running brokers independently; from 8000000000 on,
 #                 all of these seeds compact, and remove tombstones and markers from the start; from 9000000000 on,
-#                 the balancer moves replicas, and deleted topics are restored
+#                 the balancer moves replicas, and deleted topics are restored; from 10000000000 on, brokers also have
+#                 several disks
 #   --transactions  the same as --from 4000000000
 #   --mixed       the same as --from 7000000000
 #   --each        prints a line for each seed

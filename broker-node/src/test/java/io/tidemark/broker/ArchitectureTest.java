@@ -64,7 +64,17 @@ class ArchitectureTest {
 
     /** The packages of a broker. Each uses only those after it. */
     private static final List<String> LAYERS = List.of(
-            "app", "health", "api", "coordinator", "net", "partition", "controllers", "security", "storage", "core");
+            "app",
+            "health",
+            "api",
+            "coordinator",
+            "net",
+            "disks",
+            "partition",
+            "controllers",
+            "security",
+            "storage",
+            "core");
 
     /** The released names of the main classes of two tools and of the drills. */
     private static final List<String> ENTRY_POINTS = List.of("inspect", "secure", "drill");
@@ -224,10 +234,12 @@ class ArchitectureTest {
         uses("partition", with(PARTITIONS, "partition.work", "storage.scrub", "storage.compaction"))
                 .check(MAIN);
         uses("partition.loop", with(PARTITIONS)).check(MAIN);
+        uses("disks", with(PARTITIONS)).check(MAIN);
         onlyIn(
                         BROKER + "partition.loop",
                         BROKER + "partition.loop",
                         BROKER + "net..",
+                        BROKER + "disks",
                         BROKER + "coordinator..",
                         BROKER + "api..",
                         BROKER + "health..",
@@ -251,7 +263,7 @@ class ArchitectureTest {
         uses("coordinator.share", with(PARTITIONS, "coordinator.state", "coordinator.group", "net", "net.peer"))
                 .check(MAIN);
         for (String api : List.of("api", "api.records", "api.admin", "api.groups", "api.transactions", "api.share")) {
-            uses(api, with(PARTITIONS, "api", "security.access", "net", "coordinator.*"))
+            uses(api, with(PARTITIONS, "api", "security.access", "net", "disks", "coordinator.*"))
                     .check(MAIN);
         }
         // Reads the state of running parts, and changes nothing.
@@ -262,6 +274,7 @@ class ArchitectureTest {
                                 "api",
                                 "api.records",
                                 "api.share",
+                                "disks",
                                 "health.charts",
                                 "net.relay",
                                 "coordinator.share",

@@ -22,12 +22,18 @@ final class DiskEvening {
 
     private DiskEvening() {}
 
-    /** Returns each disk that is too full with the emptiest one; the fullest first. */
-    static List<Pair> uneven(List<DiskState> disks) {
+    /**
+     * Returns each disk that is too full with the emptiest one; the fullest first.
+     *
+     * @param begun true if the last look has moved a replica: the gap is then closed also below 70 %
+     */
+    static List<Pair> uneven(List<DiskState> disks, boolean begun) {
         Comparator<DiskState> byFill = Comparator.comparingDouble(disk -> disk.filled(0));
         return disks.stream().filter(disk -> disk.takesReplicas() && disk.capacity() > 0).min(byFill).stream()
                 .flatMap(to -> disks.stream()
-                        .filter(from -> from.online() && from.filled(0) > FULL && from.filled(0) - to.filled(0) > GAP)
+                        .filter(from -> from.online()
+                                && (begun || from.filled(0) > FULL)
+                                && from.filled(0) - to.filled(0) > GAP)
                         .sorted(byFill.reversed())
                         .map(from -> new Pair(from, to)))
                 .toList();

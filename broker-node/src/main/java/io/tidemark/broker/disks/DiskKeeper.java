@@ -102,6 +102,7 @@ public final class DiskKeeper {
     private long attempts;
     private long unreportedMs;
     private long evenFromMs = Long.MIN_VALUE;
+    private boolean evening;
 
     public DiskKeeper(Ports ports, DiskConfig config, List<? extends Drive> drives) {
         this.ports = ports;
@@ -244,11 +245,16 @@ public final class DiskKeeper {
         if (!wanted.isEmpty() || look.serving().values().stream().anyMatch(LogDirectory::switching)) {
             evenFromMs = nowMs + EVEN_AFTER_MS;
         }
-        return nowMs < evenFromMs || !Boolean.parseBoolean(setting(DiskConfig.BALANCE, config.balances()))
-                ? List.of()
-                : DiskEvening.uneven(look.serving().values().stream()
+        if (nowMs < evenFromMs || !Boolean.parseBoolean(setting(DiskConfig.BALANCE, config.balances()))) {
+            return List.of();
+        }
+        List<DiskEvening.Pair> uneven = DiskEvening.uneven(
+                look.serving().values().stream()
                         .map(one -> DriveStates.state(one, this::isCordoned))
-                        .toList());
+                        .toList(),
+                evening);
+        evening &= !uneven.isEmpty();
+        return uneven;
     }
 
     private CompletionStage<Void> surveyed(Round round, Map<PartitionId, Sighting> seen) {
@@ -321,7 +327,8 @@ public final class DiskKeeper {
                                             && replica.directory()
                                                     .equals(pair.from().id())),
                             Sighting::bytes));
-            if (best.isPresent()) {
+            evening = best.isPresent();
+            if (evening) {
                 LOG.info(
                         "{} is {} % full and {} only {} %: moving a replica",
                         pair.from().name(),

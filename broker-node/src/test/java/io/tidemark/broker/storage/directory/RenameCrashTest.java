@@ -130,19 +130,7 @@ class RenameCrashTest {
 
     private boolean renameUntil(int step) {
         AtomicInteger left = new AtomicInteger(step);
-        disk.faults(new SimDisk.Faults() {
-            @Override
-            public void before(SimDisk.Operation operation, Path path, int bytes) throws IOException {
-                beforeDirectory(path);
-            }
-
-            @Override
-            public void beforeDirectory(Path path) throws IOException {
-                if (left.decrementAndGet() < 0) {
-                    throw new IOException("the process has ended");
-                }
-            }
-        });
+        disk.faults(SimDisk.Faults.after(left));
         rename();
         disk.faults((operation, path, bytes) -> {});
         return left.get() < 0;

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A disk in memory that can lose power. Files then keep what was synced and any part of the rest, possibly with holes.
@@ -42,6 +43,23 @@ public final class SimDisk implements Disk {
 
         /** Called before a directory is created, or synced by itself. */
         default void beforeDirectory(Path directory) throws IOException {}
+
+        /** Lets that many operations pass, and fails all later ones. */
+        static Faults after(AtomicInteger left) {
+            return new Faults() {
+                @Override
+                public void before(Operation operation, Path path, int bytes) throws IOException {
+                    beforeDirectory(path);
+                }
+
+                @Override
+                public void beforeDirectory(Path path) throws IOException {
+                    if (left.decrementAndGet() < 0) {
+                        throw new IOException("the process has ended");
+                    }
+                }
+            };
+        }
     }
 
     /** The operations that {@link Faults} can distinguish. Reads are not reported. */

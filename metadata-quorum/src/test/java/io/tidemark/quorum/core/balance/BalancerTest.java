@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BalanceReport;
+import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.DiskReport;
+import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +83,33 @@ class BalancerTest {
         c.minutes(8);
 
         assertThat(c.replicas().get(3)).isGreaterThan(45);
+    }
+
+    /** D8 */
+    @ParameterizedTest
+    @CsvSource({"OFFLINE, 20", "GIVEN_UP, 10"})
+    void replicasOfADiskThatWasGivenUpAreRebuiltAsFarAsThereIsRoom(DiskState.Status status, int left) {
+        brokers("aaa");
+        c.topic("t", 20, GIB);
+        c.minutes(1);
+        BrokerState broker = c.image.broker(1);
+        c.run(new QuorumCommand.ReportDisks(
+                1,
+                broker.epoch(),
+                1,
+                Stream.of(
+                                c.image.disks().of(broker).disks().get(0).with(status),
+                                new DiskState("new", "/new", DiskState.Status.ONLINE, false, 100 * GIB, 25 * GIB, ""))
+                        .map(disk -> new DiskReport(disk, List.of()))
+                        .toList(),
+                Map.of(),
+                ""));
+
+        c.step(10_000);
+
+        assertThat(c.image.partitionsOf(1))
+                .filteredOn(id -> c.image.disks().isOffline(1, id))
+                .hasSize(left);
     }
 
     @Test

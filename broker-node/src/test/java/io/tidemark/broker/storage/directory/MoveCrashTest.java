@@ -1,0 +1,214 @@
+package io.tidemark.broker.storage.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.broker.storage.io.Boot;
+import io.tidemark.broker.storage.log.Batches;
+import io.tidemark.broker.storage.log.CopySourceException;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.MemoryOffsetIndex;
+import io.tidemark.broker.storage.log.PartitionFiles;
+import io.tidemark.broker.storage.log.Segment;
+import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.log.SimDisk;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** D9: a crash at each operation of a move between two disks, which then come back in any order. */
+@Tag("core")
+class MoveCrashTest {
+    /** With this partition, even the plain name of the folder is cut. */
+    private static final LogName NAME = new LogName("a".repeat(249), 100_000);
+
+    private static final PartitionId ID = new PartitionId(new TopicId(7, 7), NAME.partition());
+    private static final List<Path> ROOTS = List.of(Path.of("/source"), Path.of("/target"));
+    private static final LogSettings SYNCED = LogSettings.DEFAULTS.withSynced(true);
+    private static final LogDirectory.Workers DIRECT =
+            new LogDirectory.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run);
+
+    private final MemoryOffsetIndex[] indexes = new MemoryOffsetIndex[2];
+    private SimDisk disk;
+    private LogDirectory source;
+    private LogDirectory target;
+    private SegmentLog log;
+    private long acknowledged;
+    private long deletedTo;
+
+    private LogDirectory open(int n, String boot, BrokenMoves moves) throws IOException {
+        indexes[n].crash();
+        DataDirectory files = DataDirectory.open(disk, ROOTS.get(n), indexes[n], new Boot(boot, ""), "run", moves);
+        files.startLoading();
+        List<LogDirectory.Recovered> logs = new ArrayList<>();
+        for (DataDirectory.FoundLog found : files.logs()) {
+            logs.add(new LogDirectory.Recovered(found, files.openLog(found, LogSettings.DEFAULTS), true));
+        }
+        LogDirectory directory = new LogDirectory("disk" + n, files, new DiskRoom(0), DIRECT, (name, problem) -> {});
+        directory.recovered(1, logs, false);
+        return directory;
+    }
+
+    private LogTransfer prepare(int seed) throws IOException {
+        disk = new SimDisk(new Random(seed));
+        ROOTS.forEach(disk::createDirectory);
+        Arrays.setAll(indexes, n -> new MemoryOffsetIndex());
+        source = open(0, "boot", BrokenMoves.NONE);
+        target = open(1, "boot", BrokenMoves.NONE);
+        Claim claim = new Claim(NAME, ID);
+        source.logs().whenFree(claim, () -> {});
+        log = source.logs().create(claim, SYNCED).log();
+        source.logs().synced(claim, true);
+        deletedTo = 0;
+        for (int epoch = 0; epoch < 3; epoch++) {
+            log.roll();
+            append();
+        }
+        LogTransfer transfer = new LogTransfer(source, claim, NAME, log, target, "1");
+        target.logs().whenFree(transfer.claim(), () -> {});
+        return transfer;
+    }
+
+    /** Each batch has ten records and an epoch of its own. */
+    private void append() throws IOException {
+        long base = log.logEndOffset();
+        log.persistEpochs(log.epochs().assign((int) base / 10, base));
+        log.stage(Batches.batch(base, (int) base / 10, 10, 0), (int) base / 10);
+        log.write();
+        log.flushNow();
+        acknowledged = log.logEndOffset();
+    }
+
+    private void move(LogTransfer transfer) throws IOException {
+        transfer.begin();
+        transfer.copy().next(1).run();
+        append();
+        transfer.complete(acknowledged).run();
+        log.raiseLogStart(13);
+        source.files().checkpointLogStarts(() -> deletedTo = 13);
+        log.expireSegments(SegmentLog.NO_CLOCK, 0);
+        log.deleteExpired(Runnable::run);
+        log.roll();
+        append();
+        transfer.complete(acknowledged).run();
+        transfer.commit();
+        transfer.leave();
+        transfer.arrive();
+        append();
+        transfer.arrived();
+        log.roll();
+        append();
+    }
+
+    private boolean crashes(LogTransfer transfer, int step) {
+        disk.faults(SimDisk.Faults.after(new AtomicInteger(step)));
+        try {
+            move(transfer);
+            return false;
+        } catch (IOException e) {
+            assertThat(e).hasStackTraceContaining("the process has ended");
+            return true;
+        } finally {
+            disk.faults((operation, path, bytes) -> {});
+        }
+    }
+
+    /** @param first the disk that starts alone; -1 if both start together */
+    private List<LogDirectory> restart(String boot, int first) throws IOException {
+        if (first >= 0) {
+            LogDirectory alone = open(first, boot, BrokenMoves.NONE);
+            return List.of(alone, open(1 - first, boot, new BrokenMoves(alone.spare(), true)));
+        }
+        List<SpareFolder> spare = new ArrayList<>(SpareFolder.list(disk, ROOTS.get(0)));
+        spare.addAll(SpareFolder.list(disk, ROOTS.get(1)));
+        return List.of(open(0, boot, new BrokenMoves(spare, false)), open(1, boot, new BrokenMoves(spare, false)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, -1", "false, 0", "false, 1", "true, -1", "true, 0", "true, 1"})
+    void exactlyOneLogIsLeftAndHasAllRecords(boolean power, int first) throws IOException {
+        int step = 0;
+        for (boolean crashed = true; crashed; step++) {
+            for (int seed = 0; seed < (power ? 4 : 1); seed++) {
+                crashed = crashes(prepare(1_000 * seed + 7_919 * step), step);
+                if (power) {
+                    disk.losePower();
+                }
+                List<LogDirectory> holders = restart(power ? "other" : "boot", first).stream()
+                        .filter(one -> !one.waiting().isEmpty())
+                        .toList();
+                assertThat(holders).as("step %d", step).hasSize(1);
+                assertWhole(holders.get(0).take(ID));
+                if (first < 0) {
+                    assertThat(holders.get(0).found().nothingCut()).isTrue();
+                    assertThat(holders.get(0).found().doubts().doubted())
+                            .as("step %d", step)
+                            .isEmpty();
+                }
+            }
+        }
+        assertThat(step).isGreaterThan(60);
+    }
+
+    private void assertWhole(LogDirectory.Recovered found) throws IOException {
+        SegmentLog left = found.opened().log();
+        assertThat(found.found().name()).isEqualTo(NAME);
+        assertThat(left.logStartOffset()).isIn(deletedTo, 13L);
+        assertThat(left.logEndOffset()).isBetween(acknowledged, acknowledged + 10);
+        for (long offset = left.logStartOffset(); offset < acknowledged; offset++) {
+            assertThat(left.epochs().epochAt(offset)).isEqualTo(offset / 10);
+        }
+        try (PartitionFiles files = PartitionFiles.open(disk, found.found().directory())) {
+            assertThat(files.damage()).isEmpty();
+        }
+    }
+
+    @Test
+    void movedLogLowersTheCheckpointsOfItsNewDirectory() throws IOException {
+        move(prepare(1));
+
+        acknowledged = log.truncateTo(20);
+
+        LogDirectory again = restart("boot", -1).get(1);
+        assertWhole(again.take(ID));
+        assertThat(again.found().doubts().doubted()).isEmpty();
+        assertThat(disk.list(source.path())).noneMatch(name -> name.startsWith("aaa"));
+        assertThat(indexes[0].logs()).isEmpty();
+    }
+
+    @Test
+    void truncationOutdatesTheCopy() throws IOException {
+        LogTransfer transfer = prepare(1);
+        append();
+        assertThat(transfer.copy().outdated()).isFalse();
+
+        log.truncateTo(20);
+
+        assertThat(transfer.copy().outdated()).isTrue();
+    }
+
+    @Test
+    void damagedBatchIsNotCopiedAndNotBlamedOnTheTarget() throws IOException {
+        LogTransfer transfer = prepare(1);
+        disk.flip(LogFileNames.directory(source.path(), NAME).resolve(Segment.fileName(10)), 70);
+
+        assertThatThrownBy(() -> move(transfer))
+                .isInstanceOf(CopySourceException.class)
+                .hasMessageContaining("offset 10");
+
+        transfer.discard();
+        assertThat(target.isFreeFor(ID)).isTrue();
+        assertThat(SpareFolder.list(disk, target.path())).isEmpty();
+    }
+}
