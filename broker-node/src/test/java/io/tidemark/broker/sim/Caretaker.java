@@ -1,4 +1,5 @@
 package io.tidemark.broker.sim;
+import io.tidemark.config.DiskConfig;
 
 import com.google.common.collect.Iterables;
 import io.tidemark.model.MonoTime;
@@ -45,20 +46,15 @@ final class Caretaker {
     }
 
     void begin() {
-        quorum.submit(new QuorumCommand.AlterConfigs(
-                List.of(new QuorumCommand.ConfigChange(
-                        ConfigResource.CLUSTER_DEFAULT,
-                        false,
-                        List.of(
-                                set(BalanceSettings.MODE, "on"),
-                                set(BalanceSettings.REPLACE_AFTER, chance.between(0, 900_000)),
-                                set(Deletion.RETENTION, chance.between(3_000, 60_000))))),
-                false,
-                "operator"));
-        step();
-    }
+configure(set(BalanceSettings.MODE, "on"), set(BalanceSettings.REPLACE_AFTER, chance.between(0, 900_000)), set(Deletion.RETENTION, chance.between(3_000, 60_000)));
+step();
+}
 
-    private static QuorumCommand.ConfigEdit set(String key, Object value) {
+private void configure(QuorumCommand.ConfigEdit... edits) {
+quorum.submit(new QuorumCommand.AlterConfigs(List.of(new QuorumCommand.ConfigChange(ConfigResource.CLUSTER_DEFAULT, false, List.of(edits))), false, "operator"));
+}
+
+private static QuorumCommand.ConfigEdit set(String key, Object value) {
         return new QuorumCommand.ConfigEdit(QuorumCommand.ConfigEdit.Kind.SET, key, value.toString());
     }
 
@@ -71,7 +67,11 @@ final class Caretaker {
             balance(image);
             act(image, hidden);
         } else {
-            hidden.forEach(
+if (sim.hasDisks() && !image.configs(ConfigResource.CLUSTER_DEFAULT).containsKey(DiskConfig.MOVE_RATE)) {
+// The throttle ends with the faults.
+configure(set(DiskConfig.MOVE_RATE, Long.MAX_VALUE));
+}
+hidden.forEach(
                     one -> restore(one, image.topic(one.name()) == null ? one.name() : "r" + one.topicId(), false));
         }
         sim.queue().after(STEP_MICROS, this::step);

@@ -147,15 +147,11 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
     }
 
     /** T5.4: returns the committed offset of each group, from the files of one replica. */
-    static Map<String, Integer> load(Machine machine, LogName name) {
-        Map<String, Integer> committed = new TreeMap<>();
+    static Map<String, Integer> load(Machine machine, PartitionId partition) {
+Map<String, Integer> committed = new TreeMap<>();
         Map<Long, Map<String, Integer>> pending = new HashMap<>();
-        Path directory = machine.volumes.stream()
-                .map(volume -> volume.root.resolve(name.toString()))
-                .filter(folder -> !machine.names(folder).isEmpty())
-                .findFirst()
-                .orElseThrow();
-        for (String file : new TreeSet<>(machine.names(directory))) {
+        Path directory = machine.folder(machine.process().host(partition));
+for (String file : new TreeSet<>(machine.names(directory))) {
             if (!file.endsWith(".log")) {
                 continue;
             }

@@ -82,7 +82,7 @@ final class TransactionsAtRest {
             }
         }
         for (int broker : offsets.replicas()) {
-            Map<String, Integer> loaded = GroupStandIn.load(sim.machine(broker), scan.name);
+            Map<String, Integer> loaded = GroupStandIn.load(sim.machine(broker), offsets.id());
             if (!loaded.equals(expected)) {
                 throw new Violation("offsets with data", "broker " + broker + " has " + loaded + ", not " + expected);
             }
