@@ -2,6 +2,7 @@ package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.BatchCheck;
 import io.tidemark.broker.storage.log.Gap;
 import io.tidemark.broker.storage.log.SegmentLog;
@@ -94,14 +95,15 @@ public final class DamageWatch {
     }
 
     private void run(BatchCheck check, Runnable then) {
+        LogDirectory directory = partition.directory();
         partition.read(
                 check::run,
                 problem -> work.run(() -> {
                     if (problem != null && !partition.log().outdated(check)) {
                         work.fail(problem);
                     } else if (check.deviceError() != null
-                            && partition
-                                    .directory()
+                            && directory == partition.directory()
+                            && directory
                                     .readErrors()
                                     .tooMany(partition.loop().now().ms())) {
                         work.fail(check.deviceError());

@@ -8,6 +8,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.io.DamagedLogException;
 import io.tidemark.broker.storage.io.IncompleteIndexException;
@@ -40,6 +41,8 @@ final class Read extends Work {
     private long offset;
     /** Why the records could not be loaded into memory; null if nothing went wrong. */
     private Throwable coldProblem;
+    /** Where the log was when a reader thread began. A problem there says nothing about the target of a move. */
+    private LogDirectory readIn;
 
     /** Reads at most {@code maxBytes}, or one larger batch if {@code atLeastOneBatch} is set. */
     Read(
@@ -89,7 +92,7 @@ final class Read extends Work {
 
     @Override
     public void end() {
-        if (coldProblem != null) {
+        if (coldProblem != null && readIn == partition.directory()) {
             partition.work().fail(coldProblem);
         }
         if (partition.work().stopped()) {
@@ -190,17 +193,20 @@ final class Read extends Work {
         }
     }
 
-    /** Searches on another thread. If the transactions are replaced meanwhile, the whole read is repeated. */
+    /** Searches on another thread. If the transactions are replaced or the log moves meanwhile, the whole read is repeated. */
     private void searchIndex(ReadResult.Slice read, ReadVerdict.Allowed allowed, LogTransactions searched) {
         AbortedTransactions list = searched.aborted().copy();
         List<AbortedTransaction> found = new ArrayList<>();
+        readIn = partition.directory();
         partition.read(
                 () -> found.addAll(list.between(offset, read.nextOffset())),
                 problem -> partition
                         .work()
                         .run(
                                 () -> {
-                                    if (problem == null && partition.log().transactions() == searched) {
+                                    if (problem == null
+                                            && readIn == partition.directory()
+                                            && partition.log().transactions() == searched) {
                                         give(read, allowed, found);
                                     } else {
                                         read.slice().release();
@@ -258,6 +264,7 @@ final class Read extends Work {
 
     /** Loads the records into memory on another thread, and then repeats the read. */
     private void warm(Runnable warm) {
+        readIn = partition.directory();
         partition.read(warm::run, this::repeat);
     }
 

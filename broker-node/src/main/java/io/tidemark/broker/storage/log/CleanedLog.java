@@ -126,14 +126,13 @@ public final class CleanedLog {
     }
 
     /**
-     * Returns the task that puts a finished segment in the place of its originals. Returns nothing if the log was cut
+     * Returns the task that puts a finished segment in the place of its originals. Returns nothing if the log was cut or moved
      * since the round began (G1.55), if one of the originals has left it, or if a deleted record could return (G3.5).
      *
      * @param cleanedTo the records that replace the removed ones are below this offset, and so are their markers
      */
     public Optional<SegmentSwap> swap(NewSegment replacement, long cleanedTo) {
         boolean current = replacement.generation == reader.generation()
-                && replacement.moves == segments.moves
                 && replacement.originals.stream().allMatch(original -> segments.holding(original.base()) == original);
         long synced = flushes.recoveryPoint();
         // The settlement of a log that is still being copied is that of the leader, and only a fetch changes it.

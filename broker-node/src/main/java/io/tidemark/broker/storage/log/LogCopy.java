@@ -227,6 +227,7 @@ public final class LogCopy {
     public void adopt() throws IOException {
         close();
         segments.moves = segments.moves + 1;
+        reader.moved();
         for (Segment segment : segments.all()) {
             if (segment.retain()) {
                 try {

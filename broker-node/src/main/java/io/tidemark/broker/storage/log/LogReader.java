@@ -14,7 +14,7 @@ final class LogReader {
     private final SegmentList segments;
     private final ColdReads coldReads;
     private final StoredEpochs epochs;
-    /** Number of truncations. What was found out about the log before a truncation is not valid after it. */
+    /** Number of truncations and moves. What was found out about the log before one is not valid after it. */
     private int generation;
 
     LogReader(PartitionId id, SegmentList segments, OffsetIndex index, StoredEpochs epochs) {
@@ -25,6 +25,11 @@ final class LogReader {
 
     int generation() {
         return generation;
+    }
+
+    /** Call this while the partition pauses for its move to another disk. */
+    void moved() {
+        generation++;
     }
 
     /** Call this before bytes are cut off. */

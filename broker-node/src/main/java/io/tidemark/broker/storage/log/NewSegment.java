@@ -25,7 +25,6 @@ public final class NewSegment {
     final Path path;
     final long base;
     final int generation;
-    final int moves;
     final boolean repairs;
     final List<Segment> originals = new ArrayList<>();
     final MemoryIndex index = new MemoryIndex();
@@ -48,17 +47,22 @@ public final class NewSegment {
     private long maxTimestamp = -1;
     private int lastEpoch = -1;
 
-    /** @param repairs true for the file of a repair, whose name differs from that of a round */
-    NewSegment(SegmentList files, boolean repairs, long base, int indexSpacing, int generation) throws IOException {
+    /**
+     * @param repairs true for the file of a repair, whose name differs from that of a round
+     * @param moves is part of the name too, because the cleaner of the log's former disk may still be at work
+     */
+    NewSegment(SegmentList files, boolean repairs, long base, int indexSpacing, int generation, int moves)
+            throws IOException {
         this.repairs = repairs;
         this.disk = files.disk();
-        this.path = files.directory().resolve(Segment.fileName(base) + (repairs ? ".repair" : "") + SUFFIX);
+        this.path = files.directory()
+                .resolve(
+                        Segment.fileName(base) + (repairs ? ".repair" : "") + (moves == 0 ? "" : "." + moves) + SUFFIX);
         this.base = base;
         this.end = base;
         this.originalsEnd = base;
         this.indexSpacing = indexSpacing;
         this.generation = generation;
-        this.moves = files.moves;
         this.file = disk.create(path);
     }
 

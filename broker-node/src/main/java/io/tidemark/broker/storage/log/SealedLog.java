@@ -26,12 +26,13 @@ public final class SealedLog {
         INCOMPLETE_COPY
     }
 
-    /** The number of truncations that the log had had. */
+    /** The number of truncations and moves that the log had had. */
     final int generation;
 
     final int repairs;
     final long logEnd;
 
+    private final int moves;
     private final PartitionId id;
     private final SegmentList files;
     private final OffsetIndex index;
@@ -54,6 +55,7 @@ public final class SealedLog {
     SealedLog(SegmentLog log, OffsetIndex index, int generation, long highWatermark, long undecided) {
         this.id = log.id();
         this.files = log.segments();
+        this.moves = files.moves;
         this.index = index;
         this.generation = generation;
         this.repairs = log.cleaned().repairs();
@@ -178,11 +180,11 @@ public final class SealedLog {
 
     /** Blocking: begins the file that is to replace {@code first}, and perhaps the segments behind it. */
     public NewSegment rewrite(SealedSegment first) throws IOException {
-        return new NewSegment(files, false, first.base(), settings.index().storedBytes(), generation);
+        return new NewSegment(files, false, first.base(), settings.index().storedBytes(), generation, moves);
     }
 
     /** Blocking: begins the file that is to replace a damaged segment. */
     public NewSegment repair(SealedSegment damaged) throws IOException {
-        return new NewSegment(files, true, damaged.base(), settings.index().storedBytes(), generation);
+        return new NewSegment(files, true, damaged.base(), settings.index().storedBytes(), generation, moves);
     }
 }

@@ -41,7 +41,7 @@ final class SegmentList {
     /** True while the names of the log's directory and of its first segment may not be durable. */
     private volatile boolean directoryIsNews = true;
 
-    /** How often the log has moved to another disk. A new segment that was begun before is on the wrong one. */
+    /** How often the log has moved to another disk. */
     volatile int moves;
     /** How often sealed segments were replaced. */
     int replacements;

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.storage.io.Boot;
+import io.tidemark.broker.storage.log.BatchCheck;
 import io.tidemark.broker.storage.log.Batches;
 import io.tidemark.broker.storage.log.CopySourceException;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
+import io.tidemark.broker.storage.log.NewSegment;
 import io.tidemark.broker.storage.log.PartitionFiles;
+import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SimDisk;
@@ -210,5 +213,35 @@ class MoveCrashTest {
         transfer.discard();
         assertThat(target.isFreeFor(ID)).isTrue();
         assertThat(SpareFolder.list(disk, target.path())).isEmpty();
+    }
+
+    /** Each directory has its own cleaner, and that of the source may still be at work. */
+    @Test
+    void roundFromBeforeAMoveNeitherSwapsNorTouchesTheFileOfALaterOne() throws IOException {
+        LogTransfer transfer = prepare(1);
+        SealedLog before = log.sealed(acknowledged);
+        move(transfer);
+        SealedLog after = log.sealed(acknowledged);
+        assertThat(after.segments().get(0).base())
+                .isEqualTo(before.segments().get(1).base());
+        after.rewrite(after.segments().get(0));
+
+        NewSegment late = before.rewrite(before.segments().get(1));
+        late.discard();
+
+        assertThat(disk.list(LogFileNames.directory(target.path(), NAME))).anyMatch(name -> name.endsWith(".cleaned"));
+        assertThat(log.cleaned().swap(late, 0)).isEmpty();
+        assertWhole(restart("boot", -1).get(1).take(ID));
+        assertThat(disk.list(LogFileNames.directory(target.path(), NAME))).noneMatch(name -> name.endsWith(".cleaned"));
+    }
+
+    @Test
+    void checkFromBeforeAMoveSaysNothingAboutTheTarget() throws IOException {
+        LogTransfer transfer = prepare(1);
+        BatchCheck check = log.check(20);
+
+        move(transfer);
+
+        assertThat(log.outdated(check)).isTrue();
     }
 }
