@@ -15,11 +15,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.CompressionType;
+import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
+import org.rocksdb.Priority;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -39,6 +42,7 @@ public final class RocksDbIndex implements OffsetIndex {
     private static final byte[] FORMAT_KEY = "format".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FORMAT = {1};
     private static final long MEMTABLE_BYTES = 8L << 20;
+    private static final AtomicInteger OPEN_DATABASES = new AtomicInteger();
 
     static {
         RocksDB.loadLibrary();
@@ -100,6 +104,7 @@ public final class RocksDbIndex implements OffsetIndex {
                 // Closing without a flush is like a crash, in tests too.
                 .setAvoidFlushDuringShutdown(true)
                 .setCompressionType(CompressionType.NO_COMPRESSION);
+        addThreads();
         try {
             db = RocksDB.open(options, directory.toString());
             byte[] format = db.get(FORMAT_KEY);
@@ -115,6 +120,14 @@ public final class RocksDbIndex implements OffsetIndex {
         }
     }
 
+    /** D1: the databases of a process share their threads, and one whose disk hangs keeps one of each kind. */
+    private static void addThreads() {
+        int open = OPEN_DATABASES.incrementAndGet();
+        Env.getDefault()
+                .incBackgroundThreadsIfNeeded(open, Priority.HIGH)
+                .incBackgroundThreadsIfNeeded(open, Priority.LOW);
+    }
+
     private void closeDatabase() {
         if (db != null) {
             db.close();
@@ -123,6 +136,7 @@ public final class RocksDbIndex implements OffsetIndex {
         if (options != null) {
             options.close();
             options = null;
+            OPEN_DATABASES.decrementAndGet();
         }
     }
 
