@@ -80,7 +80,8 @@ final class OpenDirectory {
             boot = BootEvidence.of(root);
             // The tiny writes of the notes must not count as the speed of the disk.
             notes = new SyncNotes(new RealDisk(), root, boot);
-            Disk noted = notes.watch(new RealDisk(machine::wrote, machine::synced));
+            Disk real = new RealDisk(machine::wrote, machine::synced);
+            Disk noted = notes.watch(real, several() ? new GuardedDisk(real, guard) : real);
             disk = several() ? new GuardedDisk(noted, guard) : noted;
         });
         return several() ? SpareFolder.list(disk, root) : List.of();

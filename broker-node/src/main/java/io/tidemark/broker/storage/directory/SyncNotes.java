@@ -59,13 +59,18 @@ public final class SyncNotes implements AutoCloseable {
      * directory is opened.
      */
     public Disk watch(Disk data) throws IOException {
+        return watch(data, data);
+    }
+
+    /** @param checked the view of {@code data} through which the noted bytes are read, which may be gigabytes */
+    public Disk watch(Disk data, Disk checked) throws IOException {
         byte[] slots = disk.exists(path) ? disk.read(path) : new byte[0];
         for (int at = 0; at < slots.length; at += SLOT_BYTES) {
             Matcher note = NOTE.matcher(
                     new String(slots, at, Math.min(SLOT_BYTES, slots.length - at), StandardCharsets.US_ASCII));
             if (note.lookingAt() && note.group(1).equals(boot)) {
                 Path segment = root.resolve(note.group(4));
-                if (!isOnDevice(data, segment, Long.parseLong(note.group(2)), Long.parseLong(note.group(3)))) {
+                if (!isOnDevice(checked, segment, Long.parseLong(note.group(2)), Long.parseLong(note.group(3)))) {
                     LOG.warn(
                             "the last run failed to sync {}: recovering the logs as after a restart of the machine",
                             segment);

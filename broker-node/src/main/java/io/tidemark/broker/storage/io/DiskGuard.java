@@ -20,11 +20,12 @@ public final class DiskGuard implements Gate {
         /** True during a call whose time grows with the size of a log. */
         private volatile boolean lengthy;
 
+        private int depth;
         private long seen;
         private int looks;
 
         void leave() {
-            count = count + 1;
+            count = count + (--depth == 0 ? 1 : 2);
         }
     }
 
@@ -41,10 +42,10 @@ public final class DiskGuard implements Gate {
         this.root = root;
     }
 
-    /** Calls must not be nested. */
+    /** A call within another one counts as its progress. */
     Caller enter() throws IOException {
         Caller caller = own.get();
-        caller.count = caller.count + 1;
+        caller.count = caller.count + (caller.depth++ == 0 ? 1 : 2);
         if (shut) {
             caller.leave();
             throw new IOException(root + " is offline");

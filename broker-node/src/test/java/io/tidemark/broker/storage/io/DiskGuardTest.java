@@ -46,4 +46,17 @@ class DiskGuardTest {
         assertThat(file.size()).isZero();
         assertThat(guard.isIdle()).isTrue();
     }
+
+    @Test
+    void callWithinACallCountsAsProgress() throws IOException {
+        guard.run(() -> {
+            for (int call = 0; call < 5; call++) {
+                guard.run(() -> assertThat(guard.isIdle()).isFalse());
+                assertThat(guard.stuckFor(1)).isEmpty();
+            }
+            guard.run(() -> assertThat(List.of(guard.stuckFor(1), guard.stuckFor(1)))
+                    .containsExactly(List.of(), List.of(Thread.currentThread())));
+        });
+        assertThat(guard.isIdle()).isTrue();
+    }
 }
