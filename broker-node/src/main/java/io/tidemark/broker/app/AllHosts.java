@@ -100,13 +100,18 @@ final class AllHosts {
     private static List<CompletableFuture<Boolean>> closeAll(PartitionLoop loop) {
         List<CompletableFuture<Boolean>> closed = new ArrayList<>();
         // A log whose removal has begun is waited for too: if it is not removed, the shutdown is not clean.
-        loop.leaving().forEach(host -> closed.add(host.whenGone()));
+        loop.leaving().forEach(host -> closed.add(orOffline(host, host.whenGone())));
         for (PartitionHost host : List.copyOf(loop.hosts())) {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
-            closed.add(done);
+            closed.add(orOffline(host, done));
             host.close(done);
         }
         return closed;
+    }
+
+    /** A failed directory gets no marker of a clean shutdown anyway, and must not cost the others theirs. */
+    private static CompletableFuture<Boolean> orOffline(PartitionHost host, CompletableFuture<Boolean> closed) {
+        return closed.thenApply(whole -> whole || host.directory().failed());
     }
 
     /** Waits until the count is zero. Returns false if it has not decreased for {@code patienceMs}. */

@@ -17,6 +17,7 @@ final class BrokerThreads {
     private static final int READERS = 4;
     private static final int SYNCS = 8;
     private static final long PATIENCE_MS = 10_000;
+    private static final long LOOK_MS = 100;
 
     private final String prefix;
     private volatile long patienceMs = PATIENCE_MS;
@@ -60,7 +61,7 @@ final class BrokerThreads {
         return new BrokerThreads(prefix + "disk-" + number + "-");
     }
 
-    /** Lets every later stop return at once, because threads may hang in a disk that has failed. */
+    /** Lets every stop return at once, because threads may hang in a disk that has failed. */
     void impatient(boolean value) {
         patienceMs = value ? 0 : PATIENCE_MS;
     }
@@ -115,7 +116,10 @@ final class BrokerThreads {
         pool.getQueue().clear();
         pool.shutdown();
         try {
-            pool.awaitTermination(patienceMs, TimeUnit.MILLISECONDS);
+            long waitedMs = 0;
+            while (waitedMs < patienceMs && !pool.awaitTermination(LOOK_MS, TimeUnit.MILLISECONDS)) {
+                waitedMs += LOOK_MS;
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -14,6 +14,7 @@ import io.tidemark.node.DirectoryIdentity;
 import io.tidemark.node.DiskReserve;
 import io.tidemark.node.DiskSpace;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,11 @@ final class DataDrive implements Drive {
     static final long WATCH_MS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDrive.class);
+    /** How long anybody waits for a failed directory to close. */
+    private static final long CLOSE_MS = 2_000;
+    /** For work that may hang, and may come after {@link #threads} have ended. */
+    private static final Executor OWN_THREAD =
+            task -> Threads.daemon("close-directory").newThread(task).start();
 
     interface Use {
         void of(OpenDirectory open) throws IOException;
@@ -141,11 +148,15 @@ final class DataDrive implements Drive {
 
     /** Runs a step on this drive's threads. Its failure is that of the drive. */
     CompletableFuture<Void> step(Use step) {
+        return step(threads.workers().syncs(), step);
+    }
+
+    private CompletableFuture<Void> step(Executor thread, Use step) {
         OpenDirectory use = open;
         CompletableFuture<Void> done = new CompletableFuture<>();
         steps.add(done);
         done.whenComplete((nothing, failure) -> steps.remove(done));
-        threads.workers().syncs().execute(() -> {
+        thread.execute(() -> {
             try {
                 step.of(use);
                 done.complete(null);
@@ -166,16 +177,25 @@ final class DataDrive implements Drive {
             OpenDirectory use = open;
             if (serving() != null && serving() == use.directory()) {
                 try {
-                    if (broker.config().disks().several()) {
-                        // Nothing must be written to an empty mount point.
-                        use.gate.run(() -> Files.size(path.resolve(DirectoryIdentity.FILE)));
-                    }
+                    requireMounted(use);
                     work.of(use);
                 } catch (IOException e) {
                     fail(use, new IOException("cannot " + purpose + ": " + e, e));
                 }
             }
         };
+    }
+
+    /** Blocking. Nothing must be written to an empty mount point. */
+    void requireMounted(OpenDirectory use) throws IOException {
+        if (broker.config().disks().several()) {
+            use.gate.run(() -> Files.size(path.resolve(DirectoryIdentity.FILE)));
+        }
+    }
+
+    /** Runs a write of the shutdown. The result completes when it is done, or when the drive has failed. */
+    CompletableFuture<Void> lastWrite(String purpose, Use work) {
+        return step(OWN_THREAD, use -> writing(purpose, work).run()).exceptionally(failure -> null);
     }
 
     private void fail(OpenDirectory use, Throwable cause) {
@@ -237,8 +257,7 @@ final class DataDrive implements Drive {
         if (closed != null && !closing && open.guard.isIdle()) {
             closing = true;
             CompletableFuture<Void> done = closed;
-            CompletableFuture.runAsync(open::close, threads.blocking())
-                    .whenComplete((nothing, failure) -> done.complete(null));
+            CompletableFuture.runAsync(open::close, OWN_THREAD).whenComplete((nothing, failure) -> done.complete(null));
         }
     }
 
@@ -246,7 +265,7 @@ final class DataDrive implements Drive {
     public CompletableFuture<Void> reopen(boolean format, BrokenMoves moves, Set<String> taken) {
         return Objects.requireNonNullElseGet(closed, CompletableFuture<Void>::new)
                 .copy()
-                .orTimeout(20 * WATCH_MS, TimeUnit.MILLISECONDS)
+                .orTimeout(CLOSE_MS, TimeUnit.MILLISECONDS)
                 .whenComplete((nothing, late) -> {
                     if (late != null) {
                         problem =
@@ -300,8 +319,13 @@ final class DataDrive implements Drive {
 
     /** Stores nothing, and leaves a directory open in which a call hangs. */
     void close() {
-        if (usable() || open.guard.isIdle()) {
+        if (!broker.config().disks().several()) {
             open.close();
+        } else if (usable() || open.guard.isIdle()) {
+            long patienceMs = usable() ? broker.config().disks().failureTimeoutMs() : CLOSE_MS;
+            CompletableFuture.runAsync(open::close, OWN_THREAD)
+                    .completeOnTimeout(null, patienceMs, TimeUnit.MILLISECONDS)
+                    .join();
         }
     }
 }

@@ -168,10 +168,11 @@ final class LoopWiring implements Part {
     /** Gives up waiting for logs when no further log is closed. */
     @Override
     public void closeInOrder(Shutdown shutdown) throws IOException {
-        for (DataDrive drive : storage.drives()) {
-            drive.writing(STORE_MARKS, this::storeHighWatermarks).run();
-        }
-        shutdown.logsClosed(hosts.close(CLOSE_LOGS_MS, shutdown.left()));
+        storage.lastWrite(STORE_MARKS, this::storeHighWatermarks);
+        // A disk that hangs must fail first, so that the others still count as clean.
+        long hangMs =
+                broker.config().disks().several() ? broker.config().disks().failureTimeoutMs() : 0;
+        shutdown.logsClosed(hosts.close(Math.max(CLOSE_LOGS_MS, 2 * hangMs), shutdown.left()));
     }
 
     Partitions partitions() {

@@ -38,6 +38,9 @@ final class Storage implements Part {
     private final BrokerContext broker;
     private final List<DataDrive> drives = new ArrayList<>();
     private final boolean several;
+    /** Looks for calls that hang. It ends last, because the shutdown writes too. */
+    private final BrokerThreads watch;
+
     private final LogDirectories directories;
     private final KnownMetadata known;
     /** The last write of {@link #known} to each drive. */
@@ -53,10 +56,13 @@ final class Storage implements Part {
         for (Path path : broker.config().disks().directories()) {
             drives.add(new DataDrive(broker, path, several ? threads.forDisk(drives.size()) : threads, machine));
         }
+        this.watch = new BrokerThreads("broker-" + broker.id() + "-disk-watch-");
         if (several) {
-            threads.punctually(
+            watch.punctually(
                     DataDrive.WATCH_MS,
-                    () -> drives.forEach(drive -> drive.watch().forEach(onStuck)));
+                    UpkeepJob.of(
+                            "watch the disks",
+                            () -> drives.forEach(drive -> drive.watch().forEach(onStuck))));
         }
         try {
             this.known = KnownMetadata.newest(open(progress), this::onAllDisks);
@@ -129,8 +135,10 @@ final class Storage implements Part {
                 drives.stream().filter(one -> one.serving() != null).toList()) {
             CompletableFuture<Void> before = knownWrites.getOrDefault(drive, CompletableFuture.completedFuture(null));
             boolean late = !before.isDone();
-            CompletableFuture<Void> done = before.thenCompose(
-                            nothing -> drive.step(use -> use.gate.run(() -> write.to(drive.path()))))
+            CompletableFuture<Void> done = before.thenCompose(nothing -> drive.step(use -> {
+                        drive.requireMounted(use);
+                        use.gate.run(() -> write.to(drive.path()));
+                    }))
                     .thenRun(() -> any.complete(null))
                     .exceptionally(failure -> null);
             knownWrites.put(drive, done);
@@ -181,16 +189,7 @@ final class Storage implements Part {
             if (shutdown.clean()) {
                 known.keep();
                 drives.forEach(drive -> drive.threads.stop());
-                for (DataDrive drive : drives) {
-                    drive.writing("mark the shutdown as clean", use -> {
-                                if (use.directory().waiting().isEmpty()) {
-                                    use.directory()
-                                            .files()
-                                            .closeCleanly(broker.epoch().getAsLong());
-                                }
-                            })
-                            .run();
-                }
+                lastWrite("mark the shutdown as clean", this::markClean);
             }
             if (shutdown.clean() && drives.stream().anyMatch(drive -> drive.serving() != null)) {
                 LOG.info("shut down cleanly");
@@ -202,12 +201,32 @@ final class Storage implements Part {
         }
     }
 
+    private void markClean(OpenDirectory use) throws IOException {
+        if (use.directory().waiting().isEmpty()) {
+            use.gate.run(
+                    () -> use.directory().files().closeCleanly(broker.epoch().getAsLong()));
+        }
+    }
+
+    /** Runs a write of the shutdown on all drives at once, and waits for those that do not fail. */
+    void lastWrite(String purpose, DataDrive.Use work) throws IOException {
+        if (several) {
+            drives.stream()
+                    .map(drive -> drive.lastWrite(purpose, work))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        } else if (drives.get(0).serving() != null) {
+            work.of(drives.get(0).open());
+        }
+    }
+
     @Override
     public void close() {
         drives.forEach(drive -> {
             drive.threads.stop();
             drive.close();
         });
+        watch.stop();
     }
 
     List<DataDrive> drives() {

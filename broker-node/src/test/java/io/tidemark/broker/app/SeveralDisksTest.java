@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.MoreFiles;
+import io.tidemark.broker.storage.disk.HangingFile;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.OwnResource;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,12 +34,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broker 1 has several disks, and the others one. A disk fails by being unmounted. */
 @Tag("cluster")
 class SeveralDisksTest {
     private static final String TOPIC = "t".repeat(249);
     private static final int PARTITIONS = 6;
+    private static final String CLEAN = ".kafka_cleanshutdown";
 
     @TempDir
     private Path root;
@@ -249,5 +254,58 @@ class SeveralDisksTest {
 
         await().untilAsserted(() -> assertThat(cluster.fatal()).anyMatch(why -> why.contains("is left")));
         cluster.kill(1);
+    }
+
+    @Test
+    void hangingDiskGoesOfflineAloneAndReturnsWhenItsCallHasEnded() throws Exception {
+        ofFirst.put(DiskConfig.FAILURE_TIMEOUT, "3000");
+        start(1, "a", "b");
+        order(DiskConfig.CORDONED, "a");
+        await().until(() -> cluster.image().disks().of(1).disks().stream().anyMatch(DiskState::cordoned));
+
+        try (HangingFile file = HangingFile.at(root.resolve("a/metadata.known.tmp"))) {
+            GroupClients.createTopic(cluster, "other", 1, 1);
+            GroupClients.produce(cluster, "other", 1, 0, 10);
+            await().atMost(BrokerCluster.PATIENCE)
+                    .until(() -> cluster.image().leaderless().size() == 3);
+            assertThat(describe("b")
+                            .replicaInfos()
+                            .get(new TopicPartition("other", 0))
+                            .size())
+                    .isPositive();
+            assertThatThrownBy(() -> order(OwnResource.DISK_ONLINE, "a"), "%s", file)
+                    .hasMessageContaining("still hangs");
+        }
+
+        order(OwnResource.DISK_ONLINE, "a");
+        assertWhole(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"replication-offset-checkpoint.tmp", CLEAN + ".tmp"})
+    void diskThatHangsInAShutdownLeavesTheOtherClean(String name) throws Exception {
+        ofFirst.put(DiskConfig.FAILURE_TIMEOUT, "3000");
+        start(1, "a", "b");
+
+        try (HangingFile file = HangingFile.at(root.resolve("a").resolve(name))) {
+            produce();
+            assertThat(CompletableFuture.runAsync(() -> cluster.stop(1), task -> new Thread(task).start()))
+                    .succeedsWithin(Duration.ofSeconds(20));
+
+            assertThat(file.path().resolveSibling(CLEAN)).doesNotExist();
+            assertThat(root.resolve("b").resolve(CLEAN)).exists();
+        }
+    }
+
+    @Test
+    void diskThatFailsWhileItsLogsCloseLeavesTheOtherClean() throws Exception {
+        start(1, "a", "b");
+        MoreFiles.deleteRecursively(
+                root.resolve("a").resolve(TOPIC + "-" + partitionsOn("a").get(0)));
+
+        cluster.stop(1);
+
+        assertThat(root.resolve("a").resolve(CLEAN)).doesNotExist();
+        assertThat(root.resolve("b").resolve(CLEAN)).exists();
     }
 }
