@@ -13,6 +13,7 @@ import io.tidemark.config.DiskConfig;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.MonoClock;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Connects the data directories of a broker with the {@link DiskKeeper}, and with the requests and pages about them. */
 final class DiskWiring implements Part {
@@ -24,6 +25,7 @@ final class DiskWiring implements Part {
     private final Partitions partitions;
     private final DiskKeeper keeper;
     private final DiskOrders orders;
+    private CompletableFuture<Void> reopening = CompletableFuture.completedFuture(null);
 
     DiskWiring(
             BrokerContext broker, Storage storage, BrokerThreads threads, QuorumWiring quorum, Partitions partitions) {
@@ -78,10 +80,16 @@ final class DiskWiring implements Part {
 
     /** D5: a full disk has not failed. Opening it frees its reserve, so that retention and moves can make room. */
     private void reopenFull() {
+        if (!reopening.isDone()) {
+            return;
+        }
         for (DataDrive drive : drives) {
             LogDirectory last = drive.directory();
             if (last != null && last.failed() && drive.room.explains(last.failure())) {
-                orders.online(drive.path().toString(), false);
+                // One after the other, because a second order is refused while the first runs.
+                reopening = reopening
+                        .thenCompose(nothing -> orders.online(drive.path().toString(), false))
+                        .exceptionally(refusal -> null);
             }
         }
     }
