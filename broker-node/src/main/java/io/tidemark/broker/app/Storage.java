@@ -185,6 +185,8 @@ final class Storage implements Part {
     /** Writes the markers of a clean shutdown, as the last step of the stop (R7.4). */
     @Override
     public void closeInOrder(Shutdown shutdown) throws IOException {
+        // The loops have ended.
+        drives.forEach(drive -> drive.onFailure(() -> {}));
         try {
             if (shutdown.clean()) {
                 known.keep();
