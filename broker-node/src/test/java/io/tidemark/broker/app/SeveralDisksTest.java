@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.google.common.io.MoreFiles;
 import io.tidemark.broker.storage.disk.HangingFile;
@@ -142,7 +143,8 @@ class SeveralDisksTest {
 
         unmount("a");
         awaitOffline();
-        produce();
+        // No leader waits replica.lag.time.max.ms for its offline follower.
+        assertTimeout(Duration.ofSeconds(15), this::produce);
 
         assertThat(describe("a").error()).isInstanceOf(KafkaStorageException.class);
         for (int partition = 0; partition < PARTITIONS; partition++) {

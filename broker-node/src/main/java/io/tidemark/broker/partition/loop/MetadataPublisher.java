@@ -132,8 +132,10 @@ public final class MetadataPublisher implements MetadataWaiter {
             LogName name = new LogName(
                     after.anyTopic(state.id().topicId()).name(), state.id().partition());
             TopicSettings settings = topics.computeIfAbsent(state.id().topicId(), id -> settingsOf(state, after));
-            ReplicaEvent.MetadataChanged event = new ReplicaEvent.MetadataChanged(
-                    state, views.computeIfAbsent(state.replicas(), ids -> viewOf(state, after)), after.index());
+            Map<Integer, BrokerView> brokers = hasOfflineReplica(state, after)
+                    ? viewOf(state, after)
+                    : views.computeIfAbsent(state.replicas(), ids -> viewOf(state, after));
+            ReplicaEvent.MetadataChanged event = new ReplicaEvent.MetadataChanged(state, brokers, after.index());
             tasks.computeIfAbsent(loop, first -> new ArrayList<>())
                     .add(() -> apply(loop, name, settings, event, disks));
         }
@@ -201,10 +203,21 @@ public final class MetadataPublisher implements MetadataWaiter {
         for (int id : state.replicas()) {
             BrokerState broker = image.broker(id);
             if (broker != null) {
-                views.put(id, new BrokerView(id, broker.epoch(), broker.active(), broker.rack()));
+                // D5: the high watermark would wait for an offline replica as for one that is about to join.
+                boolean active = broker.active() && !isOffline(id, state, image);
+                views.put(id, new BrokerView(id, broker.epoch(), active, broker.rack()));
             }
         }
         return Collections.unmodifiableMap(views);
+    }
+
+    private static boolean hasOfflineReplica(PartitionState state, ClusterImage image) {
+        return !image.disks().isEmpty() && state.replicas().stream().anyMatch(id -> isOffline(id, state, image));
+    }
+
+    private static boolean isOffline(int broker, PartitionState state, ClusterImage image) {
+        BrokerDisks disks = image.disks().of(broker);
+        return disks != null && disks.isOffline(state.id());
     }
 
     private void complete(long index) {
