@@ -45,8 +45,9 @@ final class CauseWords {
             case "UnfenceBroker" -> "broker " + cause.brokerId() + " is back: unfenced" + by(cause);
             case "ShutDownBroker" -> "broker " + cause.brokerId() + " shuts down (controlled shutdown)";
             case "RegisterBroker" -> register(entry, index);
-            case "RenewReplica", "ReportOutOfService" -> "broker " + cause.brokerId() + " reports: " + cause.reason();
-            case "BalanceLeaders" -> cause.reason();
+            case "RenewReplica", "ReportOutOfService", "ReportDisks" ->
+                "broker " + cause.brokerId() + " reports: " + cause.reason();
+            case "BalanceLeaders", "RebuildReplicas" -> cause.reason();
             case "MoveReplicas" -> "the balancer " + cause.reason();
             case "Unpin" -> client(cause) + " left the placement to the balancer";
             case "RetireBroker" -> client(cause) + retirement(entry);

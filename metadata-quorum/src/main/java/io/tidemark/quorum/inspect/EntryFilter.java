@@ -36,7 +36,13 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
         boolean anyBroker = broker < 0 || entry.cause().brokerId() == broker;
         return entry.records().stream()
                 .filter(record -> anyRecord || RecordFields.kind(record).equalsIgnoreCase(kind))
-                .filter(record -> topic == null || concerns(record, names))
+                .flatMap(record -> DiskEvents.narrowed(
+                        record,
+                        id -> topic == null
+                                || names.isNamed(id.topicId(), topic)
+                                        && (partition < 0 || id.partition() == partition)))
+                .filter(record ->
+                        topic == null || record instanceof MetadataRecord.ReplicasPlaced || concerns(record, names))
                 .filter(record -> anyBroker || mentionsBroker(record))
                 .toList();
     }
@@ -106,7 +112,7 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
         if (record instanceof MetadataRecord.ConfigSet set) {
             return set.resource().equals(ConfigResource.broker(broker));
         }
-        return brokerOf(record) == broker;
+        return (record instanceof MetadataRecord.OfDisks ofDisks ? ofDisks.brokerId() : brokerOf(record)) == broker;
     }
 
     private boolean has(List<Integer> brokers) {

@@ -61,8 +61,10 @@ public record EventSearch(Sight sight, String topic, int partition) {
 
     private Optional<HistoryEvent> event(Timeline.Step step, TopicNames names) {
         MetadataEntry entry = step.entry();
-        List<MetadataRecord> kept =
-                entry.records().stream().filter(record -> keeps(record, names)).toList();
+        List<MetadataRecord> kept = entry.records().stream()
+                .flatMap(record -> DiskEvents.narrowed(record, id -> keeps(id, names)))
+                .filter(record -> keeps(record, names))
+                .toList();
         if (kept.stream().noneMatch(record -> topic == null || EntryFilter.brokerOf(record) < 0)) {
             return Optional.empty();
         }
@@ -105,7 +107,7 @@ public record EventSearch(Sight sight, String topic, int partition) {
             return topic == null && sight.settings(ConfigResource.CLUSTER_DEFAULT);
         }
         // The words of a cause need the records of its brokers.
-        return topic == null || EntryFilter.brokerOf(record) >= 0;
+        return topic == null || EntryFilter.brokerOf(record) >= 0 || record instanceof MetadataRecord.ReplicasPlaced;
     }
 
     private boolean keeps(PartitionId id, TopicNames names) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -54,6 +55,7 @@ final class EventWords {
             case "PurgeTopics" -> topics(" purged by ", false);
             case "CreatePartitions" -> topics(" extended by ", true);
             case "AlterPartition" -> "";
+            case "ReportDisks" -> DiskEvents.isRoutine(step) ? null : reason() + moves();
             case "RegisterBroker", "UnfenceBroker" -> broker(cause.brokerId());
             default -> reason();
         };
@@ -61,6 +63,17 @@ final class EventWords {
 
     private String reason() {
         return names.inWords(CauseWords.of(step.entry(), step.raw().index()));
+    }
+
+    /** Describes the moves between disks that begin or end; they do not change their partitions. */
+    private String moves() {
+        List<String> moves = DiskEvents.placed(step)
+                .filter(id -> concerns(id.topicId())
+                        && Objects.equals(
+                                step.before().partition(id), step.after().partition(id)))
+                .flatMap(id -> DiskEvents.news(step, id).stream().map(news -> names.of(id) + ": " + news))
+                .toList();
+        return moves.isEmpty() ? "" : "; " + some(moves, "; ");
     }
 
     /** Describes the start of a broker. A new one has no replica yet, and is not coming back. */
@@ -123,6 +136,8 @@ final class EventWords {
         for (MetadataRecord record : step.entry().records()) {
             if (record instanceof MetadataRecord.PartitionChanged changed) {
                 ids.add(changed.id());
+            } else if (record instanceof MetadataRecord.ReplicasPlaced placed && placed.renewed()) {
+                ids.addAll(placed.partitions());
             }
         }
         List<Changed> all = new ArrayList<>();
@@ -157,16 +172,17 @@ final class EventWords {
         return own ? CauseWords.of(step.entry(), step.raw().index(), id) + "; " : "";
     }
 
-    /** True if the entry created, extended, deleted, configured or repaired the topic. */
+    /** True if the entry created, extended, deleted, configured or repaired the topic, or placed its replicas. */
     private boolean namesTopic() {
         TopicState state = step.after().topic(topic);
         return step.entry().records().stream()
-                .anyMatch(record -> record instanceof MetadataRecord.ConfigSet set
-                                && set.resource().type() == ConfigResource.Type.TOPIC
-                                && names.isNamed(set.resource().name(), topic)
-                        || record instanceof MetadataRecord.PartitionCreated created
-                                && concerns(created.state().id().topicId())
-                        || EntryFilter.topicOf(record) != null && concerns(EntryFilter.topicOf(record))
-                        || state != null && CauseWords.repaired(record).startsWith(state.id() + "-"));
+                        .anyMatch(record -> record instanceof MetadataRecord.ConfigSet set
+                                        && set.resource().type() == ConfigResource.Type.TOPIC
+                                        && names.isNamed(set.resource().name(), topic)
+                                || record instanceof MetadataRecord.PartitionCreated created
+                                        && concerns(created.state().id().topicId())
+                                || EntryFilter.topicOf(record) != null && concerns(EntryFilter.topicOf(record))
+                                || state != null && CauseWords.repaired(record).startsWith(state.id() + "-"))
+                || DiskEvents.placed(step).anyMatch(id -> concerns(id.topicId()));
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * One entry of the metadata log, in the words of {@code why}.
  *
  * @param kind of the command
- * @param tone "bad" if a broker or a leader was lost, "warn" if an ISR shrank, "good" for a recovery, else "plain"
+ * @param tone "bad" if a broker, a disk or a leader was lost, "warn" if an ISR shrank, "good" for a recovery, else "plain"
  * @param partitions the number of changed partitions, of which {@code changes} has the first few
  */
 public record HistoryEvent(
@@ -48,7 +48,7 @@ public record HistoryEvent(
                 index,
                 entry.timestampMs(),
                 entry.cause().kind(),
-                tone(entry.cause(), changed),
+                DiskEvents.losesDisk(step) ? "bad" : tone(entry.cause(), changed),
                 cause,
                 changed.size(),
                 shown.stream()

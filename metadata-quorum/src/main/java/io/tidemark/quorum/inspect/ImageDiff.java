@@ -1,16 +1,20 @@
 package io.tidemark.quorum.inspect;
 
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
+import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.model.metadata.Requester;
 import io.tidemark.model.metadata.Secret;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.quorum.status.ClusterStatus;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,7 +48,7 @@ final class ImageDiff {
     /**
      * One difference.
      *
-     * @param kind broker, topic, partition, config, acl, user, quota or cluster
+     * @param kind broker, topic, partition, disk, replica, config, acl, user, quota or cluster
      * @param before the value as text, null if there was none; {@code after} likewise. If there is one on both sides,
      *     those of a partition contain only the fields that differ
      * @param change the fields that differ, from {@code before} to {@code after}
@@ -91,6 +95,7 @@ final class ImageDiff {
         diff.note("cluster", "retiring brokers", new TreeSet<>(before.retiring()), new TreeSet<>(after.retiring()));
         diff.brokers();
         diff.topics();
+        diff.disks();
         diff.configs();
         diff.access();
         return diff.differences;
@@ -129,7 +134,7 @@ final class ImageDiff {
     }
 
     private static Object plain(Object value) {
-        return "".equals(value) ? "none" : value;
+        return value == null || "".equals(value) ? "none" : value;
     }
 
     private void brokers() {
@@ -220,6 +225,46 @@ final class ImageDiff {
 
     private static String words(PartitionState state) {
         return state == null ? null : PartitionText.of(state);
+    }
+
+    private void disks() {
+        if (before.disks() != after.disks()) {
+            compareAll("disk", disks(before), disks(after));
+            compareAll("replica", sites(before), sites(after));
+        }
+    }
+
+    private void compareAll(
+            String kind, Map<String, Map<String, Object>> left, Map<String, Map<String, Object>> right) {
+        Set<String> names = new TreeSet<>(left.keySet());
+        names.addAll(right.keySet());
+        for (String name : names) {
+            if (left.containsKey(name) && right.containsKey(name)) {
+                compare(kind, name, left.get(name), right.get(name)).ifPresent(differences::add);
+            } else {
+                note(kind, name, left.get(name), right.get(name));
+            }
+        }
+    }
+
+    private static Map<String, Map<String, Object>> disks(ClusterImage image) {
+        Map<String, Map<String, Object>> all = new HashMap<>();
+        for (BrokerDisks broker : image.disks().all()) {
+            // A new disk can have the path of one that is still offline.
+            broker.disks()
+                    .forEach(disk -> all.put(
+                            disk.name() + " (" + disk.id() + ") of broker " + broker.brokerId(), DiskFields.of(disk)));
+        }
+        return all;
+    }
+
+    private static Map<String, Map<String, Object>> sites(ClusterImage image) {
+        Map<String, Map<String, Object>> all = new HashMap<>();
+        for (ClusterStatus.Partition partition : new StateSelection(null, -1, -1).partitions(image)) {
+            ReplicaDisk.of(image, partition.state())
+                    .forEach(replica -> all.put(partition.name() + " on broker " + replica.broker(), replica.json()));
+        }
+        return all;
     }
 
     private void configs() {

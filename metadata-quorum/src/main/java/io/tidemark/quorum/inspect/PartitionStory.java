@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
+import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.model.metadata.TopicState;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -106,6 +107,13 @@ final class PartitionStory implements Story {
         PartitionState after = in(step.after());
         boolean same = before == null ? after == null : before.equals(after);
         String words = same ? companions(step, after) : changed(step, before, after);
+        List<String> sites = after == null ? List.of() : DiskEvents.news(step, after.id());
+        if (!sites.isEmpty()) {
+            words = (words == null
+                            ? names.inWords(
+                                    CauseWords.of(step.entry(), step.raw().index(), after.id()))
+                            : words) + "; " + String.join("; ", sites);
+        }
         return words == null
                 || tell(
                         step.raw().index(),
@@ -203,6 +211,7 @@ final class PartitionStory implements Story {
             } else if (state.adding().contains(id) && !state.isr().contains(id)) {
                 absent.add("replica " + id + " is being added and still copies the log");
             }
+            ReplicaDisk.of(latest, id, state.id()).ifPresent(replica -> absent.add(replica.words()));
         }
         return PartitionText.of(state) + (absent.isEmpty() ? "" : " (" + String.join(", ", absent) + ")");
     }

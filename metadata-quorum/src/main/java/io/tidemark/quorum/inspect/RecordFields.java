@@ -37,7 +37,7 @@ final class RecordFields {
         } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
             undo(fields, ofUndo, names);
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
-            fields.put("broker", ofDisks.brokerId());
+            DiskFields.add(fields, ofDisks, names);
         } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
             fields.put("broker", retirement.brokerId());
             fields.put("retiring", retirement.retiring());

@@ -3,7 +3,9 @@ package io.tidemark.quorum.inspect;
 import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.quorum.status.ClusterStatus;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -30,16 +32,35 @@ final class StateJson {
         row.put("digest", String.format("%016x", image.digest()));
         row.put(
                 "brokers",
-                selection.brokers(image).stream().map(StateJson::broker).toList());
+                selection.brokers(image).stream()
+                        .map(one -> withDisks(
+                                broker(one),
+                                DiskUse.of(image, one.id()).stream()
+                                        .map(DiskUse::json)
+                                        .toList()))
+                        .toList());
         row.put(
                 "partitions",
-                selection.partitions(image).stream().map(StateJson::partition).toList());
+                selection.partitions(image).stream()
+                        .map(one -> withDisks(
+                                partition(one),
+                                ReplicaDisk.of(image, one.state()).stream()
+                                        .map(ReplicaDisk::json)
+                                        .toList()))
+                        .toList());
         row.put("configs", selection.configs(image));
         List<AccessWords.Item> access = selection.access(image);
         row.put("acls", AccessWords.fields(access, "acl"));
         row.put("users", AccessWords.fields(access, "user"));
         row.put("quotas", AccessWords.fields(access, "quota"));
         return Json.of(row);
+    }
+
+    private static Map<String, Object> withDisks(Map<String, Object> row, List<?> disks) {
+        if (!disks.isEmpty()) {
+            row.put("disks", disks);
+        }
+        return row;
     }
 
     static Map<String, Object> broker(BrokerState broker) {

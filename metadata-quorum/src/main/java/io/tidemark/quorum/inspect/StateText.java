@@ -2,8 +2,10 @@ package io.tidemark.quorum.inspect;
 
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionText;
+import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.quorum.status.ClusterStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +26,14 @@ final class StateText {
         lines.add(String.format(
                 "last entry that took effect %d, history %016x, metadata level %d, next producer id %d, digest %016x",
                 image.tip(), image.historyId(), image.level(), image.nextProducerId(), image.digest()));
-        brokers(lines, selection.brokers(image));
+        brokers(lines, selection.brokers(image), image);
         List<ClusterStatus.Partition> partitions = selection.partitions(image);
         if (!partitions.isEmpty()) {
             lines.add("");
-            partitions.forEach(row -> lines.add(row.name() + ": " + PartitionText.of(row.state())));
+            for (ClusterStatus.Partition row : partitions) {
+                lines.add(row.name() + ": " + PartitionText.of(row.state()));
+                ReplicaDisk.of(image, row.state()).forEach(replica -> lines.add("  " + replica.words()));
+            }
         }
         selection.configs(image).forEach((resource, values) -> {
             if (!values.isEmpty()) {
@@ -45,7 +50,7 @@ final class StateText {
         return lines;
     }
 
-    private static void brokers(List<String> lines, List<BrokerState> brokers) {
+    private static void brokers(List<String> lines, List<BrokerState> brokers, ClusterImage image) {
         if (brokers.isEmpty()) {
             return;
         }
@@ -57,6 +62,8 @@ final class StateText {
                             .map(RecordFields::of)
                             .collect(Collectors.joining(","))
                     + " incarnation=" + broker.incarnationId());
+            DiskUse.of(image, broker.id())
+                    .forEach(disk -> lines.add("  disk " + disk.path() + " id=" + disk.id() + ": " + disk.words()));
         }
     }
 

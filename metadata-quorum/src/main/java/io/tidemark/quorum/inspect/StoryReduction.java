@@ -25,11 +25,13 @@ final class StoryReduction implements UnaryOperator<MetadataEntry> {
     public MetadataEntry apply(MetadataEntry entry) {
         List<MetadataRecord> kept = new ArrayList<>();
         for (MetadataRecord record : entry.records()) {
-            if (keeps(record)) {
+            if (record instanceof MetadataRecord.OfDisks) {
+                DiskEvents.narrowed(record, id -> id.partition() == partition).forEach(kept::add);
+            } else if (keeps(record)) {
                 kept.add(record);
             }
         }
-        return kept.size() == entry.records().size()
+        return kept.equals(entry.records())
                 ? entry
                 : new MetadataEntry(entry.basedOn(), entry.timestampMs(), entry.cause(), kept, entry.reply());
     }

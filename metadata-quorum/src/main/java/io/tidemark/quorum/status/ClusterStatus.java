@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Departure;
 import io.tidemark.model.metadata.Departures;
+import io.tidemark.model.metadata.DiskProblems;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery.StatusAnswer;
 import io.tidemark.model.metadata.TopicState;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A cluster as its controllers describe it, and whether it is healthy.
@@ -271,6 +273,7 @@ public record ClusterStatus(
                 told.add(broker.id());
                 problems.add("broker " + broker.id() + " " + absences().state(broker.id()) + complaint(broker.id()));
             }
+            problems.addAll(diskProblems(broker.id()));
         }
         for (NodeAnswer node : nodes) {
             problems.addAll(told.contains(node.id()) ? node.furtherProblems() : node.problems());
@@ -279,6 +282,17 @@ public record ClusterStatus(
             problems.addAll(counts().problems());
         }
         return problems;
+    }
+
+    /** A broker that answers reports these itself, and knows their causes. */
+    private List<String> diskProblems(int broker) {
+        if (nodes.stream().anyMatch(node -> node.id() == broker && node.ready() && node.complete())) {
+            return List.of();
+        }
+        DiskProblems disks = new DiskProblems(image, broker);
+        return Stream.concat(disks.ofDisks().stream(), disks.ofReplicas().stream())
+                .map(line -> "broker " + broker + ": " + line)
+                .toList();
     }
 
     /** Returns the second half of a sentence about an absent broker, unless the first half explains it. */

@@ -1,9 +1,11 @@
 package io.tidemark.quorum.status;
 
 import io.tidemark.model.metadata.Absences;
+import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Departure;
+import io.tidemark.model.metadata.DiskProblems;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
@@ -88,6 +90,15 @@ public final class Diagnosis {
                 .sorted()
                 .filter(absences::isAbsent)
                 .map(id -> Line.of("broker " + id + " " + absences.state(id), false, id))
+                .toList();
+    }
+
+    /** Names the paths of offline disks, but no topic. */
+    public List<Line> ofDisks() {
+        return image.disks().all().stream()
+                .map(BrokerDisks::brokerId)
+                .flatMap(id -> new DiskProblems(image, id)
+                        .ofDisks().stream().map(text -> Line.of("broker " + id + ": " + text, false, id)))
                 .toList();
     }
 

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * controllers can still make decisions.
  *
  * <p>A partition tolerates the stop of a broker if the remaining in-sync replicas are at least one and at least its min
- * ISR. Only replicas on live brokers count. The quorum tolerates the stop of a controller if a majority of all members
+ * ISR. Only replicas on live brokers and online disks count.
+ * The quorum tolerates the stop of a controller if a majority of all members
  * remains that is live and has the log.
  *
  * @param reasons against the stop, a sentence each, besides those of partitions
@@ -88,7 +89,8 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
         Set<Integer> there = there(status);
         List<Answer> answers = status.partitions().stream()
                 .filter(partition -> includesAny(partition.state().replicas(), brokers))
-                .map(partition -> answer(partition, brokers, serving(status, partition, there)))
+                .map(partition ->
+                        answer(partition, holders(status, partition, brokers), serving(status, partition, there)))
                 .toList();
         List<String> notes = new ArrayList<>();
         for (int broker : brokers) {
@@ -98,8 +100,27 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
             } else if (!state.active()) {
                 notes.add("broker " + broker + " is " + (state.fenced() ? "fenced" : "shutting down"));
             }
+            List<Partition> offline = status.partitions().stream()
+                    .filter(one -> one.state().replicas().contains(broker) && isOffline(status, one, broker))
+                    .toList();
+            if (!offline.isEmpty()) {
+                notes.add("broker " + broker + " has " + PartitionNames.count(offline)
+                        + " on an offline disk, where its stop changes nothing" + PartitionNames.examples(offline));
+            }
         }
         return new SafeToStop(reasons, answers, notes, status.partitions().size());
+    }
+
+    /** Returns those of the brokers whose stop takes a replica from the partition. */
+    private static List<Integer> holders(ClusterStatus status, Partition partition, List<Integer> brokers) {
+        return brokers.stream()
+                .filter(broker ->
+                        partition.state().replicas().contains(broker) && !isOffline(status, partition, broker))
+                .toList();
+    }
+
+    private static boolean isOffline(ClusterStatus status, Partition partition, int broker) {
+        return status.image().disks().isOffline(broker, partition.state().id());
     }
 
     private static boolean includesAny(List<Integer> replicas, List<Integer> brokers) {
@@ -121,6 +142,7 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
     /** Returns those of the live brokers whose replica of the partition is not out of service. */
     private static Set<Integer> serving(ClusterStatus status, Partition partition, Set<Integer> there) {
         Set<Integer> serving = new HashSet<>(there);
+        serving.removeIf(broker -> isOffline(status, partition, broker));
         status.nodes().stream()
                 .filter(node -> node.cannotServe(partition.name()))
                 .forEach(node -> serving.remove(node.id()));
@@ -132,6 +154,10 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
         List<Integer> left = state.isr().stream()
                 .filter(id -> !brokers.contains(id) && there.contains(id))
                 .toList();
+        if (brokers.isEmpty()) {
+            // The repair of the disk may need this very stop.
+            return new Answer(partition, left, false, "");
+        }
         String offline = whyOffline(state, brokers, left, there);
         return new Answer(
                 partition, left, !offline.isEmpty(), offline.isEmpty() ? whyRefusing(state, brokers, left) : offline);

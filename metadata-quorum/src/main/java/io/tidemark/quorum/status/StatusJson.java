@@ -4,6 +4,7 @@ import io.tidemark.config.HostPort;
 import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.Departure;
+import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.quorum.status.ClusterStatus.Controller;
@@ -140,6 +141,10 @@ final class StatusJson {
         row.put("leaders", status.ledBy(broker.id()));
         row.put("replicas", status.image().partitionsOf(broker.id()).size());
         facts(status.facts().get(broker.id()), row);
+        List<DiskUse> disks = DiskUse.of(status.image(), broker.id());
+        if (!disks.isEmpty()) {
+            row.put("disks", disks.stream().map(DiskUse::json).toList());
+        }
         row.put(
                 "endpoints",
                 Endpoint.listeners(broker.endpoints()).stream()

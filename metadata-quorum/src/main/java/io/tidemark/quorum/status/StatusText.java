@@ -2,8 +2,10 @@ package io.tidemark.quorum.status;
 
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionText;
+import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.quorum.status.ClusterStatus.Controller;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
@@ -52,6 +54,19 @@ final class StatusText {
             out.println("reassignments in progress:");
             printSome(moves.stream().map(Move::words).toList());
         }
+        printDiskMoves(status);
+    }
+
+    private void printDiskMoves(ClusterStatus status) {
+        List<String> moves = status.partitions().stream()
+                .flatMap(partition -> ReplicaDisk.of(status.image(), partition.state()).stream()
+                        .filter(replica -> replica.movingTo() != null)
+                        .map(replica -> partition.name() + ": " + replica.words()))
+                .toList();
+        if (!moves.isEmpty()) {
+            out.println("moves between disks:");
+            printSome(moves);
+        }
     }
 
     private void print(Controller controller, NodeFacts facts) {
@@ -86,6 +101,8 @@ final class StatusText {
                 facts == null ? "-" : facts.version(),
                 Quantities.time(facts == null ? NodeFacts.UNKNOWN : facts.uptimeMs()),
                 broker.active() ? "in service" : status.absences().state(broker.id()));
+        DiskUse.of(status.image(), broker.id())
+                .forEach(disk -> out.println("  disk " + disk.path() + ": " + disk.words()));
     }
 
     private void row(String format, Object... columns) {

@@ -1,5 +1,6 @@
 package io.tidemark.model.metadata;
 
+import io.tidemark.model.PartitionId;
 import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
@@ -51,6 +52,15 @@ public final class Absences {
                 .max(Comparator.comparingLong(this::leftMs))
                 .map(broker -> "broker " + broker + " " + state(broker))
                 .orElse("");
+    }
+
+    /** Returns those of the brokers whose replica of that partition is on an offline disk, in order. */
+    List<Integer> withoutDisk(List<Integer> brokers, PartitionId id) {
+        return brokers.stream()
+                .distinct()
+                .filter(broker -> image.disks().isOffline(broker, id))
+                .sorted()
+                .toList();
     }
 
     private long leftMs(int broker) {

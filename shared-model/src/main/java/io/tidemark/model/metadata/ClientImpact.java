@@ -25,7 +25,7 @@ public record ClientImpact(Kind kind, String why) {
     /** Returns nothing if clients can use the partition without restrictions. */
     public static Optional<ClientImpact> of(PartitionState state, Absences absences) {
         if (!state.hasLeader()) {
-            String cause = absences.latest(state.replicas());
+            String cause = cause(state, state.replicas(), absences);
             return Optional.of(new ClientImpact(
                     Kind.READS_AND_WRITES,
                     "no leader; " + (cause.isEmpty() ? "" : cause + "; ") + end(state, absences)));
@@ -51,8 +51,17 @@ public record ClientImpact(Kind kind, String why) {
         List<Integer> missing = state.replicas().stream()
                 .filter(replica -> !state.isr().contains(replica))
                 .toList();
-        String cause = absences.latest(missing);
+        String cause = cause(state, missing, absences);
         return cause.isEmpty() ? list("replica", missing, "and") + " not caught up" : cause;
+    }
+
+    /** Names no path, because every user of the topic may read it. */
+    private static String cause(PartitionState state, List<Integer> brokers, Absences absences) {
+        String left = absences.latest(brokers);
+        List<Integer> offline = absences.withoutDisk(brokers, state.id());
+        return offline.isEmpty()
+                ? left
+                : left + (left.isEmpty() ? "" : "; ") + list("replica", offline, "and") + " on an offline disk";
     }
 
     /** Says when there will be a leader again. */
@@ -60,7 +69,13 @@ public record ClientImpact(Kind kind, String why) {
         // These have every acknowledged record, so the first of them that is live becomes the leader.
         List<Integer> able = state.isr().isEmpty() ? state.eligible() : state.isr();
         List<Integer> absent = absent(able.stream(), absences);
-        if (!absent.isEmpty()) {
+        List<Integer> offline = absences.withoutDisk(able, state.id());
+        if (!offline.isEmpty()) {
+            List<Integer> others =
+                    absent.stream().filter(broker -> !offline.contains(broker)).toList();
+            return "a leader is elected when the disk of " + list("broker", offline, "or") + " back"
+                    + (others.isEmpty() ? "" : ", or " + list("broker", others, "or"));
+        } else if (!absent.isEmpty()) {
             return "a leader is elected when " + list("broker", absent, "or") + " back";
         } else if (!able.isEmpty()) {
             return "its replica on " + list("broker", able, "or") + " out of service: restart the broker";
