@@ -65,7 +65,7 @@ of_cluster() { "$(dirname "$0")/cluster.sh" "${cluster[@]}" "$@"; }
 
 # Adds the directories of the brokers of the inventory to the options.
 find_directories() {
-  local brokers entry directory away=()
+  local brokers entry directories directory before away=()
   brokers=$(of_cluster brokers)
   # The first call has named the cluster on standard error.
   export TIDEMARK_NAMED=yes
@@ -75,8 +75,17 @@ find_directories() {
     done
   fi
   for entry in "${nodes[@]}"; do
-    directory=$(of_cluster directory "$entry")
-    if [[ -d $directory ]]; then sources+=(--dir "$directory"); else away+=("$entry"); fi
+    directories=$(of_cluster directories "$entry")
+    before=${#sources[@]}
+    while IFS= read -r directory; do
+      # A failed disk must not keep the tool from the others.
+      if [[ $directory == "$directories" && -d $directory || -r $directory/meta.properties ]]; then
+        sources+=(--dir "$directory")
+      elif [[ $directory != "$directories" ]]; then
+        echo "not read, because it is missing, unreadable or not formatted: $directory of broker $entry" >&2
+      fi
+    done <<<"$directories"
+    [[ ${#sources[@]} -gt $before ]] || away+=("$entry")
   done
   [[ ${#away[@]} -eq 0 ]] || echo "not read, because this machine does not have their directories: ${away[*]}" >&2
   [[ ${#sources[@]} -gt 0 ]] || die "this machine has the directory of none of the brokers; --dir names one"

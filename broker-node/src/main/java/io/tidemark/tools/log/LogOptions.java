@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -64,7 +66,21 @@ final class LogOptions {
             String what = topic == null ? "a partition" : partition == null ? topic : topic + "-" + partition;
             throw new IOException("none of " + directories + " contains " + what);
         }
-        return found;
+        return toldApart(found);
+    }
+
+    /** A failed disk still has the logs that were rebuilt on another, and only the metadata says which one counts. */
+    private List<ReplicaFiles> toldApart(List<ReplicaFiles> found) {
+        Map<String, Long> copies = found.stream()
+                .collect(Collectors.groupingBy(ReplicaFiles::toString, TreeMap::new, Collectors.counting()));
+        copies.values().removeIf(count -> count == 1);
+        copies.forEach((replica, count) -> command.commandLine()
+                .getErr()
+                .println("note: " + replica + " is in " + count
+                        + " directories; 'cluster.sh why' names the one that counts"));
+        return found.stream()
+                .map(one -> copies.containsKey(one.toString()) ? one.withDirectory() : one)
+                .toList();
     }
 
     private boolean isSelected(LogName log) {

@@ -30,6 +30,11 @@ final class ReplicaFiles {
         return directory.getFileName().toString();
     }
 
+    /** Names the data directory too, for a broker that has the partition in several. */
+    ReplicaFiles withDirectory() {
+        return new ReplicaFiles(broker + " in " + directory.getParent(), disk, directory);
+    }
+
     PartitionFiles files() throws IOException {
         if (files == null) {
             files = PartitionFiles.open(disk, directory);

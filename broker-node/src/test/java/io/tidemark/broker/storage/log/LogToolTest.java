@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.TopicId;
 import io.tidemark.tools.log.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -72,6 +73,30 @@ class LogToolTest {
         rigs.get(0).append(1, Batches.marker(51, 1, 7, 1, false, 5));
         assertThat(run("inspect", "topic", "3", "--batches").out())
                 .containsSubsequence("COMMIT marker of coordinator epoch 4", "ABORT marker of coordinator epoch 5");
+    }
+
+    @Test
+    void spareFolderIsReadOnlyIfItIsNamed() throws IOException {
+        Path folder = rigs.get(1).root.resolve("topic-3");
+        for (String kind : List.of("future", "moved", "old")) {
+            folder = Files.move(folder, folder.resolveSibling("topic-3." + new TopicId(1, 1) + ".1x1.0.50.1-" + kind));
+            assertThat(run("inspect").out()).contains("broker-1").doesNotContain("broker-2");
+            assertThat(run("inspect", "--dir", folder.toString()).out()).contains("2 segments");
+        }
+        Files.move(folder, folder.resolveSibling("topic-3"));
+    }
+
+    @Test
+    void twoCopiesOfOneBrokerAreToldApart() throws IOException {
+        for (LogRig rig : rigs) {
+            Files.writeString(
+                    rig.root.resolve("meta.properties"),
+                    "tidemark.format.version=1\nversion=1\ncluster.id=c\nnode.id=1\ndirectory.id="
+                            + new TopicId(1, rigs.indexOf(rig)));
+        }
+        Run run = run("compare");
+        assertThat(run.err()).contains("topic-3 of broker 1 is in 2 directories");
+        assertThat(run.out()).contains("broker 1 in " + rigs.get(0).root, "broker 1 in " + rigs.get(1).root);
     }
 
     @Test
