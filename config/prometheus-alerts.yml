@@ -90,8 +90,19 @@ groups:
             A broker or its network is too slow for the load, or a broker keeps failing. The pages /warnings and
             /problems of the brokers name the followers that fall behind.
 
+      - alert: TidemarkDiskOffline
+        expr: kafka_log_logmanager_logdirectoryoffline > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The data directory {{ $labels.logDirectory }} of {{ $labels.instance }} is offline."
+          description: >-
+            The page /problems of that broker has the cause. When the disk works again, run 'tidemark disk online'; for
+            a new disk see docs/operating/disks.md.
+
       - alert: TidemarkReplicaOutOfService
-        expr: kafka_log_logmanager_offlinelogdirectorycount > 0
+        expr: >-
+          kafka_log_logmanager_offlinelogdirectorycount > 0
+          unless on (job, instance) kafka_log_logmanager_logdirectoryoffline > 0
         labels: {severity: critical}
         annotations:
           summary: "A replica on {{ $labels.instance }} has stopped after an error."

@@ -70,7 +70,7 @@ final class DiskWiring implements Part {
                 registry.apis(),
                 new DescribeLogDirsHandler(broker.id(), broker.image(), partitions, drives, keeper::isCordoned),
                 requests());
-        DriveHealth health = new DriveHealth(drives);
+        DriveHealth health = new DriveHealth(broker.id(), broker.image(), drives);
         registry.health().add(health);
         if (drives.size() > 1) {
             registry.health().problems(health::problems);

@@ -9,6 +9,7 @@ import io.tidemark.broker.health.FollowerLag;
 import io.tidemark.broker.health.LagTrend;
 import io.tidemark.broker.health.LoopsAlive;
 import io.tidemark.broker.health.NodePage;
+import io.tidemark.broker.health.OfflineDisks;
 import io.tidemark.broker.health.ProblemsPage;
 import io.tidemark.broker.net.LoopHost;
 import io.tidemark.broker.net.peer.FollowerFetchers;
@@ -116,7 +117,15 @@ final class LoopWiring implements Part {
 
         BrokerHealth health = registry.health();
         health.add(new BrokerMetrics(
-                partitions, fetches, METRICS_PATIENCE_MS, config.transactions().maxTimeoutMs()));
+                partitions,
+                fetches,
+                METRICS_PATIENCE_MS,
+                config.transactions().maxTimeoutMs(),
+                () -> OfflineDisks.of(
+                        broker.id(),
+                        publisher.image(),
+                        config.disks().directories().size(),
+                        partitions.directories())));
         health.add(NodeFacts.PATH, new NodePage(publisher::image, partitions));
         health.add("/livez", new LoopsAlive(partitions));
         health.add(

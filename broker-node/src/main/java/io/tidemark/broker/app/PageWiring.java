@@ -39,7 +39,7 @@ record PageWiring(BrokerContext broker, Partitions partitions, CoordinatorWatch 
                 "/warnings",
                 new WarningsPage(
                         partitions,
-                        new DiskPressure(partitions),
+                        new DiskPressure(partitions, broker.image()),
                         config.replication().lagTimeMaxMs(),
                         health.session(),
                         health.trend(),

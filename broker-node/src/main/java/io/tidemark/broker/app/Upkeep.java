@@ -58,7 +58,7 @@ final class Upkeep implements Part {
     @Override
     public void register(Registry registry) {
         BrokerConfig config = broker.config();
-        DiskPressure pressure = new DiskPressure(partitions);
+        DiskPressure pressure = new DiskPressure(partitions, broker.image());
         registry.health().add(pressure);
         registry.health()
                 .add(new CleanerMetrics(

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -36,6 +37,7 @@ public final class BrokerMetrics implements MetricSource {
 
     private final Partitions partitions;
     private final FetchHandler fetches;
+    private final Supplier<OfflineDisks> disks;
     private final long patienceMs;
     private final long transactionTimeoutMs;
     private final FetchRates rates = new FetchRates();
@@ -68,12 +70,23 @@ public final class BrokerMetrics implements MetricSource {
      * @param patienceMs how long a loop may take to answer, ms
      * @param transactionTimeoutMs the longest timeout that a transaction may have
      */
-    public BrokerMetrics(Partitions partitions, FetchHandler fetches, long patienceMs, long transactionTimeoutMs) {
+    public BrokerMetrics(
+            Partitions partitions,
+            FetchHandler fetches,
+            long patienceMs,
+            long transactionTimeoutMs,
+            Supplier<OfflineDisks> disks) {
+        this.disks = disks;
         this.transactionTimeoutMs = transactionTimeoutMs;
         this.partitions = partitions;
         this.fetches = fetches;
         this.patienceMs = patienceMs;
         this.idleness = new LoopIdleness(partitions.loops());
+    }
+
+    /** For a broker with one directory. */
+    public BrokerMetrics(Partitions partitions, FetchHandler fetches, long patienceMs, long transactionTimeoutMs) {
+        this(partitions, fetches, patienceMs, transactionTimeoutMs, () -> OfflineDisks.NONE);
     }
 
     private static Map<Counted, MetricName> counted() {
@@ -198,11 +211,14 @@ public final class BrokerMetrics implements MetricSource {
 
     private void replicas(List<PartitionFigures> all, int neverOpened, MetricSink sink) {
         long failed = neverOpened + count(all, PartitionFigures::failed);
-        // An I/O error ends the broker (R7.23), so this counts the faults of single partitions (R7.24).
-        sink.gauge(MetricName.of("kafka.log", "LogManager", "OfflineLogDirectoryCount"), failed > 0 ? 1 : 0);
+        OfflineDisks offline = disks.get();
+        // Alerts on this metric also rely on it for the faults of single partitions (R7.24).
+        sink.gauge(
+                MetricName.of("kafka.log", "LogManager", "OfflineLogDirectoryCount"),
+                Math.max(offline.directories(), failed > 0 ? 1 : 0));
         sink.gauge(replicas("PartitionCount"), all.size());
         sink.gauge(replicas("LeaderCount"), count(all, PartitionFigures::leads));
-        sink.gauge(replicas("OfflineReplicaCount"), failed);
+        sink.gauge(replicas("OfflineReplicaCount"), failed + offline.replicas());
         sink.gauge(replicas("UnderReplicatedPartitions"), count(all, PartitionFigures::underReplicated));
         sink.gauge(replicas("UnderMinIsrPartitionCount"), count(all, PartitionFigures::underMinIsr));
         sink.gauge(replicas("AtMinIsrPartitionCount"), count(all, PartitionFigures::atMinIsr));

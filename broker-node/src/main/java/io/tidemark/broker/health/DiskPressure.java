@@ -7,6 +7,9 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.node.DiskSpace;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Reports a disk that has less than its reserve free, and which topics take most of it (G2.7). */
@@ -25,6 +29,7 @@ public final class DiskPressure implements MetricSource {
     private static final int MOST_TOPICS = 3;
 
     private final Partitions partitions;
+    private final Supplier<ClusterImage> image;
 
     /** What the partitions of a topic take on this broker, and how long they keep it. */
     private record Topic(long bytes, LogSettings.Retention keeps) {
@@ -44,7 +49,8 @@ public final class DiskPressure implements MetricSource {
         }
     }
 
-    public DiskPressure(Partitions partitions) {
+    public DiskPressure(Partitions partitions, Supplier<ClusterImage> image) {
+        this.image = image;
         this.partitions = partitions;
     }
 
@@ -90,8 +96,15 @@ public final class DiskPressure implements MetricSource {
         return largest.isEmpty()
                 ? ""
                 : largest.stream()
-                        .map(entry -> entry.getKey() + " " + entry.getValue().words())
+                        .map(entry -> known(entry.getKey(), image.get()) + " "
+                                + entry.getValue().words())
                         .collect(Collectors.joining(", ", "Largest topics here: ", ". "));
+    }
+
+    /** Gives a deleted topic the name that it had. */
+    static String known(String topic, ClusterImage image) {
+        Deletion deletion = image.undo().deletion(HiddenName.idIn(topic));
+        return deletion == null ? topic : "the deleted topic " + deletion.name();
     }
 
     private static Map<String, Topic> topics(PartitionLoop loop, Path directory) {

@@ -1,19 +1,26 @@
 package io.tidemark.broker.health;
 
 import io.tidemark.broker.disks.Drive;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.DiskProblems;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reports the data directories that are offline. Touches no disk. */
-public record DriveHealth(List<? extends Drive> drives) implements MetricSource {
+public record DriveHealth(int broker, Supplier<ClusterImage> image, List<? extends Drive> drives)
+        implements MetricSource {
     public List<String> problems() {
-        return drives.stream()
+        DiskProblems known = new DiskProblems(image.get(), broker);
+        Stream<String> offline = drives.stream()
                 .filter(drive -> drive.serving() == null)
                 .map(drive -> "the data directory " + drive.path() + " is offline: "
-                        + drive.problem().replaceAll("\\R", " ") + ". See docs/operating/disks.md")
-                .toList();
+                        + drive.problem().replaceAll("\\R", " ") + ". "
+                        + known.remedy(drive.path().toString()));
+        return Stream.concat(offline, known.ofReplicas().stream()).toList();
     }
 
     @Override

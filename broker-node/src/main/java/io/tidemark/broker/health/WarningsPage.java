@@ -64,6 +64,7 @@ public final class WarningsPage implements Page {
         session(lines);
         clocks.warning(System.currentTimeMillis(), MonoClock.SYSTEM.now()).ifPresent(lines::add);
         lines.addAll(disk.warnings());
+        lines.addAll(OldCopies.warnings(partitions.directories()));
         return Answer.text(200, lines.isEmpty() ? "" : String.join("\n", lines) + "\n");
     }
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {"0:the leader answered", "1:no leader answered", "2:usage"})
 public final class WhyMain implements Callable<Integer> {
     private static final List<String> ORDER =
-            List.of("leader", "failed", "follower", "idle", "opening", "none", "unknown");
+            List.of("leader", "failed", "offline", "follower", "idle", "opening", "none", "unknown");
 
     @Option(
             names = "--brokers",

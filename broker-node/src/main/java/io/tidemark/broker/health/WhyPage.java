@@ -13,8 +13,10 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.Absences;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Departures;
+import io.tidemark.model.metadata.DiskProblems;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
+import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.Page;
 import java.time.ZoneOffset;
@@ -28,7 +30,8 @@ import java.util.stream.Collectors;
 
 /**
  * {@code /why?topic=T&partition=N[&format=json]}: explains the state of a partition as this broker knows it (B11). The
- * header {@link #ROLE} has the state in one word: leader, follower, idle, opening, failed, none or unknown.
+ * header {@link #ROLE} has the state in one word: leader, follower, idle, opening, failed, offline, none or
+ * unknown.
  */
 public final class WhyPage implements Page {
     public static final String PATH = "/why";
@@ -51,6 +54,7 @@ public final class WhyPage implements Page {
         }
     }
 
+    private static final String OFFLINE = "offline";
     private static final long PATIENCE_MS = 5_000;
 
     private final int brokerId;
@@ -117,7 +121,13 @@ public final class WhyPage implements Page {
                 queues.of(state.id(), PATIENCE_MS).stream()
                         .map(QueueExplanation::json)
                         .toList());
-        return Answer.json(200, facts).with(ROLE, role(standing));
+        Optional<ReplicaDisk> disk = ReplicaDisk.of(cluster, brokerId, state.id());
+        disk.ifPresent(known -> facts.put("disk", known.json()));
+        String role = role(standing, disk);
+        if (role.equals(OFFLINE)) {
+            facts.put("role", role);
+        }
+        return Answer.json(200, facts).with(ROLE, role);
     }
 
     public Told tell(Wanted wanted) {
@@ -138,16 +148,21 @@ public final class WhyPage implements Page {
         Map<String, String> groups = new LinkedHashMap<>();
         queues.of(state.id(), PATIENCE_MS)
                 .forEach(queue -> groups.put(queue.view().group(), indented(queue.words())));
-        String text = words(
-                name,
-                state,
-                standing,
-                wanted.ofBrokers() ? departures.in(cluster) : new Absences(cluster, Map.of(), ZoneOffset.UTC));
+        Optional<ReplicaDisk> disk = ReplicaDisk.of(cluster, brokerId, state.id());
+        String role = role(standing, disk);
+        String text = role.equals(OFFLINE)
+                ? name + " on broker " + brokerId + ": its disk is offline; " + PartitionText.of(state) + "\n"
+                : words(
+                        name,
+                        state,
+                        standing,
+                        wanted.ofBrokers() ? departures.in(cluster) : new Absences(cluster, Map.of(), ZoneOffset.UTC));
         if (wanted.ofBrokers()) {
-            text += indented(standing == null ? List.of() : machine.warnings())
+            text += indented(disk.map(known -> where(known, cluster)).stream().toList())
+                    + indented(standing == null ? List.of() : machine.warnings())
                     + indented(setAside.words(new LogName(wanted.topic(), wanted.partition())));
         }
-        return new Told(role(standing), text, transactions, groups);
+        return new Told(role, text, transactions, groups);
     }
 
     private static PartitionState find(ClusterImage cluster, String topic, int partition) {
@@ -159,8 +174,15 @@ public final class WhyPage implements Page {
         return coordinators.with(new TransactionPartition(topic, state.id()), PATIENCE_MS);
     }
 
-    private static String role(Standing standing) {
-        return standing == null ? "none" : standing.role();
+    private String where(ReplicaDisk disk, ClusterImage cluster) {
+        return disk.words()
+                + (disk.offline() ? ". " + new DiskProblems(cluster, brokerId).remedy(disk.offlineDisk()) : "");
+    }
+
+    private static String role(Standing standing, Optional<ReplicaDisk> disk) {
+        return standing != null
+                ? standing.role()
+                : disk.filter(ReplicaDisk::offline).isPresent() ? OFFLINE : "none";
     }
 
     private static String indented(List<String> lines) {

@@ -12,6 +12,7 @@ import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.Absences;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Departure;
+import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.NodeFacts;
@@ -51,8 +52,11 @@ record BrokerApi(Sources sources) {
             long diskBytes,
             TrafficMeter.Traffic traffic) {}
 
-    /** @param load null if the broker does not answer */
-    record Row(Standing broker, Load load, boolean retiring) {}
+    /**
+     * @param load null if the broker does not answer
+     * @param disks empty for a broker with one plain directory
+     */
+    record Row(Standing broker, Load load, boolean retiring, List<DiskUse> disks) {}
 
     record Nodes(List<Row> brokers, List<ControllerWatch.Member> controllers, int metadataLevel) {}
 
@@ -67,7 +71,10 @@ record BrokerApi(Sources sources) {
                         user.caller().listener())
                 .stream()
                 .map(broker -> new Row(
-                        broker, loads.get(broker.id()), user.image().retiring().contains(broker.id())))
+                        broker,
+                        loads.get(broker.id()),
+                        user.image().retiring().contains(broker.id()),
+                        DiskUse.of(user.image(), broker.id())))
                 .toList();
         return new Nodes(rows, sources.controllers().members(), user.image().level());
     }

@@ -57,6 +57,10 @@ record ClusterApi(Sources sources) {
             problems.addAll(diagnosis.ofBrokers());
             reports.silent().forEach((broker, why) -> problems.add(Line.of(why, false, broker)));
             Supplier<Boolean> mayRead = Suppliers.memoize(user::seesEverything);
+            // The report of a broker has the same, with the cause.
+            diagnosis.ofDisks().stream()
+                    .filter(line -> !reports.answers().containsKey(line.broker()) || !mayRead.get())
+                    .forEach(problems::add);
             reports.answers().forEach((broker, report) -> {
                 problems.addAll(ofBroker(broker, report.problems(), mayRead));
                 warnings.addAll(ofBroker(broker, report.warnings(), mayRead));

@@ -9,6 +9,7 @@ import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.ClientImpact;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,8 +41,11 @@ record TopicApi(Sources sources) {
     /** @param role null if the broker has not answered */
     record Explanation(int broker, String role, String text) {}
 
-    /** @param impact on clients, or null */
-    record Why(Placement placement, String impact, List<Explanation> brokers) {}
+    /**
+     * @param impact on clients, or null
+     * @param disks empty unless the user may describe the cluster
+     */
+    record Why(Placement placement, String impact, List<Explanation> brokers, List<ReplicaDisk> disks) {}
 
     Rows<Row> list(User user, Request request) {
         Map<Integer, BrokerReport> reports = sources.reports().take().answers();
@@ -128,7 +132,8 @@ record TopicApi(Sources sources) {
                 ClientImpact.of(state, sources.absences(user, request))
                         .map(ClientImpact::words)
                         .orElse(null),
-                brokers);
+                brokers,
+                user.seesCluster() ? ReplicaDisk.of(user.image(), state) : List.of());
     }
 
     private static TopicState named(User user, Request request) {

@@ -37,14 +37,22 @@ final class ConsoleCluster implements AutoCloseable {
     private final Map<String, String> tls;
 
     ConsoleCluster(Path root, boolean secured) throws Exception {
+        this(root, secured, Map.of());
+    }
+
+    /** @param ofFirst further settings of broker 1 */
+    ConsoleCluster(Path root, boolean secured, Map<String, String> ofFirst) throws Exception {
         TestIssuer issuer = new TestIssuer("nodes");
         tls = TestIssuer.keys(
                 "",
                 issuer.issue("broker", "127.0.0.1").writePem(root.resolve("key.pem")),
                 issuer.writePem(root.resolve("ca.pem")));
         List<Integer> ports = FreePorts.next(8);
-        brokers = new BrokerCluster(
-                root, 1, 3, Map.of(), id -> secured ? secured(ports.get(id), ports.get(4 + id)) : Map.of());
+        brokers = new BrokerCluster(root, 1, 3, Map.of(), id -> {
+            Map<String, String> keys = new HashMap<>(id == 1 ? ofFirst : Map.of());
+            keys.putAll(secured ? secured(ports.get(id), ports.get(4 + id)) : Map.of());
+            return keys;
+        });
         admin = GroupClients.admin(brokers);
     }
 

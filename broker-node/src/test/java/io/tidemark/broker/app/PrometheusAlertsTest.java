@@ -75,7 +75,11 @@ class PrometheusAlertsTest {
                 QuorumHarness.withCoreAndClock(root, 3, clock),
                 3,
                 Map.of("num.network.threads", "1"),
-                id -> Map.of("health.port", ports.get(id - 1).toString()));
+                id -> Map.of(
+                        "health.port",
+                        ports.get(id - 1).toString(),
+                        "log.dirs",
+                        root.resolve("a" + id) + (id == 3 ? "," + root.resolve("b3") : "")));
         List<Integer> targets = new ArrayList<>(ports);
         for (QuorumServer server : cluster.quorum().servers()) {
             HealthServer port = ControllerPort.open(server, cluster.quorum().directory(server.nodeId()));
@@ -148,6 +152,7 @@ class PrometheusAlertsTest {
         allBrokersAreBack();
         aGroupFallsBehind();
         everyPanelOfTheDashboardHasData();
+        aDiskFails();
         aReplicaFails();
         aBrokerIsBusy();
         anEntryOfTheMetadataLogIsVoid();
@@ -224,6 +229,12 @@ class PrometheusAlertsTest {
                                 .replaceAll("\\$(group|topic)", ".+")
                                 .replace("$__rate_interval", "1m")))
                         .isNotEmpty());
+    }
+
+    private void aDiskFails() throws IOException {
+        Files.move(root.resolve("b3"), root.resolve("away"));
+        expect("TidemarkDiskOffline");
+        assertThat(prometheus.firing()).doesNotContain("TidemarkReplicaOutOfService");
     }
 
     private void aReplicaFails() {

@@ -34,10 +34,36 @@ function disk({ load }) {
   );
 }
 
+function offlineDisks({ disks }) {
+  const offline = disks.filter((one) => one.state !== "online").length;
+  return offline > 0 && h(Badge, { tone: "bad" }, `${count(offline, "disk")} offline`);
+}
+
 const moves = ({ broker }) =>
   [broker.movesIn && `${number(broker.movesIn)} in`, broker.movesOut && `${number(broker.movesOut)} out`]
     .filter(Boolean)
     .join(", ");
+
+const diskState = (one) =>
+  h(
+    "span.badges",
+    null,
+    h(Badge, { tone: one.state === "online" ? "good" : "bad" }, one.state),
+    one.cordoned && h(Badge, { tone: "warn" }, "cordoned"),
+  );
+
+const diskTable = (disks) =>
+  h(Table, {
+    page: disks,
+    columns: [
+      ["Directory", (one) => one.path, "name"],
+      ["State", diskState],
+      ["Used", (one) => disk({ load: one }), "number"],
+      ["Size", (one) => bytes(one.diskBytes || null), "number"],
+      ["Replicas", (one) => number(one.replicas), "number"],
+      disks.some((one) => one.movesIn) && ["Moves", (one) => moves({ broker: one })],
+    ].filter(Boolean),
+  });
 
 const brokerTable = ({ brokers }) =>
   h(Table, {
@@ -51,7 +77,7 @@ const brokerTable = ({ brokers }) =>
         ],
         "name",
       ],
-      ["State", (row) => [state(row), " ", retires(row)]],
+      ["State", (row) => [state(row), " ", retires(row), " ", offlineDisks(row)]],
       brokers.some(({ broker }) => broker.rack) && ["Rack", ({ broker }) => broker.rack],
       ["Leaders", ({ broker }) => number(broker.leaders), "number"],
       ["Replicas", ({ broker }) => number(broker.replicas), "number"],
@@ -89,7 +115,7 @@ export function Brokers() {
   ];
 }
 
-function details({ broker, load }) {
+function details({ broker, load, disks }) {
   const then = broker.sinceMs && new Date(broker.sinceMs).toISOString();
   return [
     broker.why &&
@@ -107,6 +133,7 @@ function details({ broker, load }) {
         ["Rack", broker.rack || "none", broker.address],
       ],
     }),
+    disks.length > 0 && h(Card, { title: "Disks" }, diskTable(disks)),
     load && [
       h(TrafficCharts, { path: ["charts"], broker: broker.id }),
       h(Settings, { path: ["brokers", broker.id, "settings"] }),

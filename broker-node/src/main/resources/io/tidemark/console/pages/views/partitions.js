@@ -1,7 +1,7 @@
 import { useApi } from "../parts/api.js";
 import { TrafficCharts } from "../parts/chart.js";
 import { h } from "../parts/dom.js";
-import { Card, Command, Figures, Filter, Notice, Title, loaded } from "../parts/frame.js";
+import { Badge, Card, Command, Figures, Filter, Notice, Title, loaded } from "../parts/frame.js";
 import { RoleLegend, health, partitionLink, replicas } from "../parts/health.js";
 import { go, link } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
@@ -39,6 +39,12 @@ export function Partitions({ topic, row }) {
   ];
 }
 
+const DIRECTORIES = [
+  ["Replica", ({ broker }) => h("a", { href: link(["brokers", broker]) }, `broker ${broker}`)],
+  ["Directory", ({ directory, movingTo }) => [directory, movingTo && h("small", null, `moves to ${movingTo}`)], "name"],
+  ["Disk", ({ offlineDisk }) => h(Badge, { tone: offlineDisk ? "bad" : "good" }, offlineDisk ? "offline" : "online")],
+];
+
 /** Explains one partition: its changes with their causes, and its replicas now. */
 export function Partition({ topic, partition }) {
   const result = useApi(["topics", topic, "partitions", partition]);
@@ -56,7 +62,7 @@ export function Partition({ topic, partition }) {
       },
       h("a.button", { href: link(["topics", topic, "records"], { partition }) }, "Records"),
     ),
-    loaded(result, ({ placement, impact, brokers }) => [
+    loaded(result, ({ placement, impact, brokers, disks }) => [
       impact && h(Notice, { tone: "bad" }, impact),
       h(Figures, {
         items: [
@@ -64,6 +70,7 @@ export function Partition({ topic, partition }) {
           ["Replicas", replicas(placement), `${placement.isr.length} in sync, min ISR ${placement.minIsr}`],
         ],
       }),
+      disks.length > 0 && h(Card, { title: "Directories" }, h(Table, { page: disks, columns: DIRECTORIES })),
       h(
         "div.halves",
         null,

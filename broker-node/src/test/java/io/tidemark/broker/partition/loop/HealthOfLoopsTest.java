@@ -329,7 +329,7 @@ class HealthOfLoopsTest {
     private WarningsPage warnings() {
         return new WarningsPage(
                 partitions,
-                new DiskPressure(partitions),
+                new DiskPressure(partitions, () -> ClusterImage.EMPTY),
                 LAG_LIMIT_MS,
                 session,
                 new LagTrend(LAG_LIMIT_MS),

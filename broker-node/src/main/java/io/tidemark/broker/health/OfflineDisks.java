@@ -1,0 +1,22 @@
+package io.tidemark.broker.health;
+
+import io.tidemark.broker.storage.directory.LogDirectories;
+import io.tidemark.model.metadata.BrokerDisks;
+import io.tidemark.model.metadata.ClusterImage;
+
+/** Counts the offline directories of a broker, and their replicas, which no partition loop knows. */
+public record OfflineDisks(int directories, long replicas) {
+    static final OfflineDisks NONE = new OfflineDisks(0, 0);
+
+    /** @param configured the number of entries in {@code log.dirs} */
+    public static OfflineDisks of(int broker, ClusterImage image, int configured, LogDirectories open) {
+        BrokerDisks disks = image.disks().of(broker);
+        return new OfflineDisks(
+                configured - open.serving().size(),
+                disks == null
+                        ? 0
+                        : image.partitionsOf(broker).stream()
+                                .filter(id -> disks.isOffline(id) && image.topic(id.topicId()) != null)
+                                .count());
+    }
+}
