@@ -1,4 +1,6 @@
 package io.tidemark.node;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,7 +34,10 @@ public final class DiskReserve {
     private static final long LOOK_MS = 10_000;
     private static final int PIECE = 1 << 20;
 
-    private DiskReserve() {}
+    /** The directories for which a thread waits. A disk that is opened again and again needs only one. */
+private static final Set<Path> AWAITED = ConcurrentHashMap.newKeySet();
+
+private DiskReserve() {}
 
     /** Deletes the reserve. */
     static void free(Path directory) throws IOException {
@@ -40,11 +45,11 @@ public final class DiskReserve {
     }
 
     /**
-     * Creates the reserve of a running node as soon as there is room, on a thread of its own. Called once for each
-     * start of a node.
+     * Creates the reserve of a running node as soon as there is room, on a thread of its own. Called each time
+     * that the directory was opened.
      */
     public static void keep(Path directory) {
-        Threads.daemon("disk-reserve").newThread(() -> keepTrying(directory)).start();
+        if (AWAITED.add(directory)) { Threads.daemon("disk-reserve").newThread(() -> keepTrying(directory)).start(); }
     }
 
     private static void keepTrying(Path directory) {
@@ -57,7 +62,7 @@ public final class DiskReserve {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
+        } finally { AWAITED.remove(directory); }
     }
 
     private static boolean made(Path directory, boolean told) {

@@ -119,7 +119,7 @@ final class DriveStates {
                 words.add("disk " + now.name() + " is " + now.status().words()
                         + look.failed.stream()
                                 .filter(one -> one.id().equals(now.id()) && before.isOnline(now.id()))
-                                .map(one -> ": " + one.failure())
+                                .map(one -> ": " + one.failure().getMessage())
                                 .findFirst()
                                 .orElse(""));
             } else if (old.cordoned() != now.cordoned()) {

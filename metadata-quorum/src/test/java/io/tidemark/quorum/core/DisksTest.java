@@ -1,4 +1,6 @@
 package io.tidemark.quorum.core;
+import io.tidemark.model.metadata.LocalChanges;
+import io.tidemark.model.metadata.ClusterImage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -144,6 +146,16 @@ class DisksTest {
     }
 
     @Test
+void leaderLearnsOfAFailedDiskOutsideItsIsr() {
+restart("a+ b c", true);
+ClusterImage before = c.image;
+
+report("a- b c", null);
+
+assertThat(LocalChanges.between(before, c.image, 2).eligibility()).containsExactly(c.state());
+}
+
+@Test
     void lateOrImpossibleReportsChangeNothing() {
         QuorumCommand late = command("a- b c", null);
         report("a b c", Site.in("c"));

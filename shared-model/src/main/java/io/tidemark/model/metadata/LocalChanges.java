@@ -15,7 +15,7 @@ import java.util.Set;
  * @param changed partitions with a replica on this broker whose state is new or different
  * @param removed partitions that no longer have a replica on this broker: deleted, or moved away
  * @param eligibility partitions that this broker leads and whose own state is unchanged, but one of whose replicas was
- *     registered, fenced, unfenced or began to shut down (B14)
+ *     registered, fenced, unfenced or began to shut down (B14), or went offline with its disk (D5)
  * @param reconfigured partitions with a replica on this broker whose own state is unchanged, but not the configuration
  *     of their topic, of this broker or of the cluster
  */
@@ -93,20 +93,22 @@ public record LocalChanges(
     private static List<PartitionState> eligibilityChanges(
             ClusterImage before, ClusterImage after, int brokerId, Set<PartitionId> touched) {
         List<PartitionState> result = new ArrayList<>();
-        if (before.brokerMap() == after.brokerMap()) {
+        if (before.brokerMap() == after.brokerMap() && before.disks() == after.disks()) {
             return result;
         }
         for (BrokerState broker : after.brokers().values()) {
-            if (before.broker(broker.id()) == broker) {
-                continue;
-            }
+            boolean same = before.broker(broker.id()) == broker;
+if (same && !(hasOfflineDisk(before, broker) || hasOfflineDisk(after, broker))) { continue; }
             for (PartitionId id : after.partitionsOf(broker.id())) {
                 PartitionState state = after.partition(id);
-                if (state.leader() == brokerId && touched.add(id)) {
+                boolean differs = !same || before.disks().isOffline(broker.id(), id) != after.disks().isOffline(broker.id(), id);
+if (differs && state.leader() == brokerId && touched.add(id)) {
                     result.add(state);
                 }
             }
         }
         return result;
     }
+
+private static boolean hasOfflineDisk(ClusterImage image, BrokerState broker) { BrokerDisks disks = image.disks().of(broker.id()); return disks != null && !disks.disks().stream().allMatch(DiskState::online); }
 }

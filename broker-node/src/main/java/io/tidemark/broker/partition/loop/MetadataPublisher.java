@@ -204,7 +204,7 @@ public final class MetadataPublisher implements MetadataWaiter {
             BrokerState broker = image.broker(id);
             if (broker != null) {
                 // D5: the high watermark would wait for an offline replica as for one that is about to join.
-                boolean active = broker.active() && !isOffline(id, state, image);
+                boolean active = broker.active() && !image.disks().isOffline(id, state.id());
                 views.put(id, new BrokerView(id, broker.epoch(), active, broker.rack()));
             }
         }
@@ -212,12 +212,7 @@ public final class MetadataPublisher implements MetadataWaiter {
     }
 
     private static boolean hasOfflineReplica(PartitionState state, ClusterImage image) {
-        return !image.disks().isEmpty() && state.replicas().stream().anyMatch(id -> isOffline(id, state, image));
-    }
-
-    private static boolean isOffline(int broker, PartitionState state, ClusterImage image) {
-        BrokerDisks disks = image.disks().of(broker);
-        return disks != null && disks.isOffline(state.id());
+        return !image.disks().isEmpty() && state.replicas().stream().anyMatch(id -> image.disks().isOffline(id, state.id()));
     }
 
     private void complete(long index) {
