@@ -27,7 +27,8 @@
 #                     Needs no controller.
 #                     TOPIC-PARTITION works too
 #   start N [--new]   starts a node and waits until it is ready. --new is for a node that was added to the inventory or
-#                     has a new disk: formats its empty directory first, and makes a controller a member of the quorum
+#                     has a new disk: formats its empty directory first, and makes a controller a member of the quorum.
+#                     For one new disk of several, use disk format
 #   stop N [--force]  stops a node like down, but only if it is safe to stop; --force stops it in any case
 #   restart N [--force]  stops a node like stop, and starts it again
 #   safe-to-stop N... [--json]  exit status 0 only if, without these nodes, every partition still has a leader that
@@ -45,6 +46,12 @@
 #   quorum replace MEMBER [N]  adds controller N, then removes MEMBER. Without N, adds MEMBER again, whose directory is
 #                     lost or empty. Repeat the command if it was interrupted
 #   quorum transfer [N]  makes N, or the member with the longest log, the active controller
+#   disk list [BROKER] [--json]  shows the disks of the brokers: state, room, replicas and moves
+#   disk online BROKER PATH [--json]  brings a disk back that has failed or was missing, without a restart
+#   disk format BROKER PATH [--yes] [--json]  brings in a new, empty disk, and gives up the one that it replaces
+#   disk forget BROKER PATH [--yes] [--json]  gives up an offline disk, also the last copies of partitions on it
+#   disk drain BROKER PATH [--wait] [--json]  cordons a disk, and moves its replicas to the broker's other disks
+#   disk uncordon BROKER PATH [--json]  lets a disk take new replicas again
 #   secure            turns a new or stopped cluster into one whose ports are all encrypted and authenticated: creates
 #                     certificates and the user admin, starts the nodes, and tries an allowed and a refused message.
 #                     Keeps the data, and raises the metadata level if users need that. Repeat it if it was interrupted
@@ -75,7 +82,8 @@
 #   nodes             prints a line for each node: id, role, host, state of its process, and rack if it has one
 #   rpc               prints the transport of the quorum, grpc or netty
 #   cluster-id        prints the cluster's id
-#   directory N       prints where a node keeps its data
+#   directory N       prints where a node keeps its data; of several directories, the first
+#   directories N     prints all data directories of a node, one a line
 #   health-address N  prints the address of a node's port for health and metrics (docs/operating/monitoring.md)
 #
 # The inventory is TIDEMARK_INVENTORY, and if that is not set config/local-3x3.conf, which explains the format. DIR is
@@ -134,6 +142,8 @@ source "$(dirname "$0")/inventory.sh"
 source "$(dirname "$0")/kafka-variables.sh"
 # shellcheck source-path=SCRIPTDIR source=hosts.sh
 source "$(dirname "$0")/hosts.sh"
+# shellcheck source-path=SCRIPTDIR source=disks.sh
+source "$(dirname "$0")/disks.sh"
 # shellcheck source-path=SCRIPTDIR source=deploy.sh
 source "$(dirname "$0")/deploy.sh"
 # shellcheck source-path=SCRIPTDIR source=roll.sh
@@ -238,7 +248,7 @@ write_properties() {
     if [[ ${role[$id]} == controller ]]; then
       echo "metadata.log.dir=${directory[$id]}"
     else
-      echo "log.dirs=${directory[$id]}"
+      echo "log.dirs=${disks[$id]//$'\n'/,}"
       is_secured || echo "listeners=PLAINTEXT://${host[$id]}:${port[$id]}"
     fi
     ! is_secured || secure_properties "$id"
@@ -332,7 +342,7 @@ launch_command() {
 prepare_launch() {
   local id=$1 logs
   logs=$(log_directory_of "$id")
-  make_room "${directory[$id]}" "$(temporary_of "$id")"
+  make_room_for "$id"
   launch_command "$id"
   write_properties "$id"
   mkdir -p "$logs" "$data/run"
@@ -548,7 +558,7 @@ here_facts() {
   for id in "$@"; do
     found=
     for mark in meta.properties quorum.joining quorum.awaiting-image quorum.removed quorum.started; do
-      [[ ! -e ${directory[$id]}/$mark ]] || found+=$mark,
+      has_several_disks "$id" || [[ ! -e ${directory[$id]}/$mark ]] || found+=$mark,
     done
     echo "node $id $(state_of "$id") $(pid_of "$id" || echo -) ,$found ${directory[$id]}"
   done
@@ -605,6 +615,8 @@ start_where_they_are() {
 
 # Starts node $1 with an empty directory. A broker registers with the controllers by itself.
 start_new() {
+  local mode=again
+  ! has_several_disks "$1" || mode=new
   require_formatted
   if [[ $dry_run == no ]] && ! is_here "$1" \
     && [[ $(over_ssh "${host[$1]}" "test -e $(far "$(install_of "${host[$1]}")/current") || echo missing") == missing ]]; then
@@ -613,7 +625,7 @@ start_new() {
   if [[ ${role[$1]} == controller ]]; then
     quorum_join "$1"
   else
-    on_nodes format-nodes again "$(cluster_id)" -- "$1" || exit 1
+    on_nodes format-nodes "$mode" "$(cluster_id)" -- "$1" || exit 1
     start_where_they_are "$1"
   fi
 }
@@ -681,11 +693,11 @@ format() {
 
 # Formats nodes of this machine. $1 is fresh, again (keeps directories that are already formatted), joining (controllers
 # that join a working quorum) or awaiting-image (controllers that must not start before new-quorum has given them an
-# image). $2 is the cluster's id; the node ids follow.
+# image). $2 is the cluster's id; the node ids follow. new is like again, for a broker that has lost all its disks.
 here_format_nodes() {
-  local id arguments=(--cluster-id "$2")
+  local id mode=$1 any=no arguments=(--cluster-id "$2")
   case $1 in
-    again) arguments+=(--ignore-formatted) ;;
+    again | new) arguments+=(--ignore-formatted) ;;
     joining) arguments+=(--joining) ;;
     awaiting-image) arguments+=(--ignore-formatted --awaiting-image) ;;
   esac
@@ -695,9 +707,15 @@ here_format_nodes() {
   mkdir -p "$data"
   for id in "$@"; do
     write_properties "$id"
+    if keeps_its_disks "$id" "$mode"; then
+      echo "broker $id has run before, so none of its disks is formatted now. For a new disk, once the broker runs:" \
+        "$(hint disk format "$id" PATH); if all are new: $(hint start "$id" --new)"
+      continue
+    fi
+    any=yes
     arguments+=(--config "$(properties_of "$id")")
   done
-  model_main format "${arguments[@]}" || exit 1
+  [[ $any == no ]] || model_main format "${arguments[@]}" || exit 1
   keep_cluster_id "${arguments[1]}"
 }
 
@@ -954,6 +972,9 @@ copy_log() {
   local pack
   [[ ! -e $3/$2 ]] || die "$3/$2 exists already: remove it, or name another folder"
   ask_nodes "$1" || exit 1
+  if [[ $dry_run == no ]] && has_several_disks "$1"; then
+    path[$1]=$(disk_with "$1" "$2") || exit 1
+  fi
   # Status 1 of tar means that a file grew while it was read, as the log of a running broker does.
   pack="$(quoted tar -cf - -C "${path[$1]}" -- "$2") || test \$? -eq 1"
   if [[ $dry_run == yes ]]; then
@@ -972,7 +993,8 @@ name_cluster() {
   [[ -z ${TIDEMARK_NAMED:-} ]] || return 0
   line=$(cluster_line "$inventory" "$data")
   case $command in
-    run | unit | logs | bootstrap | controllers | brokers | nodes | rpc | cluster-id | directory | health-address | console)
+    run | unit | logs | bootstrap | controllers | brokers | nodes | rpc | cluster-id | directory | directories \
+      | health-address | console)
       echo "$line" >&2
       ;;
     *) if [[ -n ${GIVEN[--json]:-} || $dry_run == yes ]]; then echo "$line" >&2; else echo "$line"; fi ;;
@@ -981,7 +1003,7 @@ name_cluster() {
 
 if [[ -z $on ]]; then
   name=$command
-  if [[ $command =~ ^(quorum|secure|user)$ && $# -gt 0 && $1 != -* ]]; then
+  if [[ $command =~ ^(quorum|secure|user|disk)$ && $# -gt 0 && $1 != -* ]]; then
     name="$command $1"
   fi
   for word in "$@"; do
@@ -992,7 +1014,7 @@ if [[ -z $on ]]; then
     fi
   done
   [[ $command != help ]] || { usage; exit; }
-  [[ ! $name =~ ^(quorum|user)$ ]] || die "$name needs one of: $(synopses | sed -n "s/^$name \([a-z]*\).*/\1/p" | xargs)"
+  [[ ! $name =~ ^(quorum|user|disk)$ ]] || die "$name needs one of: $(synopses | sed -n "s/^$name \([a-z]*\).*/\1/p" | xargs)"
   synopsis_of "$name" >/dev/null || unknown_command "$name"
 fi
 # Makes the path absolute: units and properties contain it, and are read from other directories.
@@ -1017,6 +1039,7 @@ read_inventory
 if [[ -n $on ]]; then
   case $command in
     start | stop | halt | kill | pause | resume | logs | facts | directory | format-nodes | await-image | removed | configure) ;;
+    directories) ;;
     *) die "$command does not run on one machine alone" ;;
   esac
   "here_${command//-/_}" "$@"
@@ -1060,6 +1083,8 @@ case $command in
     ;;
   run) is_here "$1" || die "node $1 is on ${host[$1]}"; run_here "$1" ;;
   unit) is_here "$1" || die "node $1 is on ${host[$1]}"; unit_text "$1" ;;
+  directories) directories "$1" ;;
+  disk) disk_command "$@" ;;
   bootstrap) bootstrap ;;
   controllers) controllers ;;
   brokers) nodes_with_role broker ;;

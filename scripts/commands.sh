@@ -119,6 +119,7 @@ require_value() {
       [[ -n ${role[$2]:-} ]] || die "unknown node $2; the nodes of $inventory are ${ids[*]}"
       ;;
     MEMBER) [[ $2 =~ ^[0-9]+$ ]] || misused "$3 needs the id of a controller${2:+, not $2}" ;;
+    BROKER) [[ ${role[${2:--}]:-} == broker ]] || misused "$3 needs the id of a broker${2:+, not $2}" ;;
     PARTITION) [[ $2 =~ ^[0-9]+$ ]] || misused "$3 needs the number of a partition${2:+, not $2}" ;;
     S) [[ $2 =~ ^[0-9]+$ ]] || misused "$3 needs seconds${2:+, not $2}" ;;
     *"|"*) [[ -n $2 && "|$1|" == *"|$2|"* ]] || misused "$3 needs ${1//|/ or }${2:+, not $2}" ;;

@@ -149,7 +149,7 @@ unit_text() {
 Description=Tidemark ${role[$1]} $1
 Documentation=file:${program%/*/*}/docs/operating/deploy.md
 Wants=network-online.target
-After=network-online.target
+After=network-online.target$(mounts_of "$1")
 StartLimitIntervalSec=300
 StartLimitBurst=5
 

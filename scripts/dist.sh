@@ -34,7 +34,7 @@ done
 source "$(dirname "$0")/package/forms.sh"
 # Only the scripts that operate and drill a cluster; the others need the sources or are for tests.
 SCRIPTS=(class-archives.sh cluster.sh commands.sh console.sh lib.sh hosts.sh deploy.sh roll.sh secure.sh metadata-log.sh log.sh
-  tidemark.sh drill.sh tidemark kafka.sh quickstart.sh inventory.sh kafka-variables.sh completion.sh completion.txt)
+  disks.sh tidemark.sh drill.sh tidemark kafka.sh quickstart.sh inventory.sh kafka-variables.sh completion.sh completion.txt)
 
 version=$(own_version)
 [[ -n $version ]] || die "cannot find the version in $ROOT/pom.xml"

@@ -3,6 +3,8 @@
 
 ids=()
 declare -A role host port directory
+# All directories of a node, one a line; directory has the first.
+declare -A disks
 settings=()
 # Settings of single nodes, as KEY=VALUE KEY=VALUE.
 declare -A own_settings
@@ -31,13 +33,15 @@ read_inventory() {
   [[ -r $inventory ]] || die "cannot read the inventory $inventory"
   [[ ! -f $inventory ]] || ! IFS= LC_ALL=C read -r -d '' _ <"$inventory" \
     || die "the inventory $inventory is in UTF-16, or is no text; save it as UTF-8"
-  local line=0 id a b c d rest
+  local line=0 id a b c d rest disk list
   local -A node_at=()
   while LC_ALL=C read -r id a b c d rest || [[ -n ${id:-} ]]; do
     line=$((line + 1))
     if [[ -z $id ]]; then
       continue
     fi
+    [[ ! " $b $rest" =~ \ log\.dirs=[^\ ]+,[^\ ] ]] \
+      || die "$inventory, line $line: name several disks as the broker's DIRECTORY, with commas, not in log.dirs"
     if [[ $id == set && $a =~ ^(controller|broker|all)$ && $b == *=* ]]; then
       settings+=("$a $b${c:+ $c}${d:+ $d}${rest:+ $rest}")
       continue
@@ -55,19 +59,32 @@ read_inventory() {
     [[ -z ${role[$id]:-} ]] || die "$inventory, line $line: node $id is listed twice"
     [[ -z ${node_at["$b:$c"]:-} ]] \
       || die "$inventory, line $line: node $id has the address of node ${node_at["$b:$c"]}, $b:$c"
+    [[ $a == broker || $d != *,* ]] || die "$inventory, line $line: a controller has one directory"
+    [[ ,$d != *,,* ]] || die "$inventory, line $line: expected a directory before each comma"
+    d=${d%,}
     node_at["$b:$c"]=$id
     ids+=("$id")
     role[$id]=$a
     host[$id]=$b
     port[$id]=$c
-    directory[$id]=$d
+    directory[$id]=${d%%,*}
+    disks[$id]=${d//,/$'\n'}
     own_settings[$id]=$rest
   done < <(without_comments <"$inventory")
   [[ ${#ids[@]} -gt 0 ]] || die "$inventory lists no node"
   # Directories of other machines are resolved there.
   for id in "${ids[@]}"; do
     is_here "$id" || continue
-    [[ ${directory[$id]} != \~/* ]] || directory[$id]=$(at_home "${directory[$id]}" "$data")
-    [[ ${directory[$id]} == /* ]] || directory[$id]=$data/${directory[$id]}
+    list=
+    rest=${disks[$id]}$'\n'
+    while [[ -n $rest ]]; do
+      disk=${rest%%$'\n'*}
+      rest=${rest#*$'\n'}
+      [[ $disk != \~/* ]] || disk=$(at_home "$disk" "$data")
+      [[ $disk == /* ]] || disk=$data/$disk
+      list+=$disk$'\n'
+    done
+    directory[$id]=${list%%$'\n'*}
+    disks[$id]=${list%$'\n'}
   done
 }
