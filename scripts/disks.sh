@@ -26,7 +26,7 @@ make_room_for() {
     return
   fi
   while IFS= read -r disk; do
-    rm -f "$disk/$RESERVE" </dev/null >/dev/null 2>&1 &
+    rm -f "$disk/$RESERVE" >/dev/null 2>&1 &
     removals+=("$!")
   done <<<"${disks[$1]}"
   wait_for 2 have_ended "${removals[@]}" || true

@@ -34,6 +34,8 @@ public final class CliMain {
             Balance.class,
             "retire",
             Retire.class,
+            "disk",
+            DiskCommands.class,
             "certificates",
             ControllerCertificates.class);
 

@@ -66,6 +66,11 @@ abstract class ClientCommand implements Callable<Integer> {
     /** Throws {@link Failure#ofUsage} if the arguments cannot work on any cluster. */
     void checkUsage() {}
 
+    /** Returns properties of the client that the user's own override. */
+    Map<String, String> defaults() {
+        return Map.of();
+    }
+
     abstract void run(Cluster cluster) throws IOException;
 
     @Override
@@ -106,6 +111,7 @@ abstract class ClientCommand implements Callable<Integer> {
         if (terminal.variable("TIDEMARK_NAMED") == null) {
             terminal.note("cluster " + servers + " (" + source + ")");
         }
+        defaults().forEach(settings::putIfAbsent);
         settings.put(Cluster.SERVERS, servers);
         return settings;
     }

@@ -139,6 +139,7 @@ class CompletionTest {
     @ParameterizedTest
     @CsvSource({
         "to, topic",
+        "disk fo, forget format",
         "topic de, delete deleted describe",
         "consume -b h:1 t --u, --uncommitted --until",
         "consume t --from s, start",

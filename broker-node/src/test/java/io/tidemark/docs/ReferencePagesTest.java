@@ -27,26 +27,30 @@ class ReferencePagesTest {
     private static final Tree REFERENCE = new Tree(Tree.SOURCES.root().resolve("docs/reference"));
     private static final Pattern PART = Pattern.compile("(?s)<!-- generated: ([\\w-]+) -->\n.*?<!-- end -->");
 
-    private static final List<String> SCRIPTS = List.of(
-            "quickstart.sh",
-            "cluster.sh",
-            "tidemark.sh",
-            "kafka.sh",
-            "metadata-log.sh",
-            "log.sh",
-            "drill.sh",
-            "dist.sh");
+    private static final List<String> SCRIPTS =
+            List.of("quickstart.sh", "tidemark.sh", "kafka.sh", "metadata-log.sh", "log.sh", "drill.sh", "dist.sh");
 
     private static final Map<String, Supplier<String>> PARTS = Map.of(
-            "commands", () -> SCRIPTS.stream().map(ScriptHelp::section).collect(joining("\n")),
-            "node-keys", KeyTables::ofAllNodes,
-            "controller-keys", KeyTables::ofControllers,
-            "broker-keys", KeyTables::ofBrokers,
-            "group-keys", () -> Table.code(GroupKeys.names()) + "\n",
-            "topic-keys", KeyTables::ofTopics,
-            "idle-topic-keys", KeyTables::ofTopicsWithoutEffect,
-            "idle-keys", KeyTables::ofNodesWithoutEffect,
-            "drills", ReferencePagesTest::drills);
+            "commands",
+            () -> SCRIPTS.stream().map(ScriptHelp::section).collect(joining("\n")),
+            "cluster-commands",
+            () -> ScriptHelp.section("cluster.sh"),
+            "node-keys",
+            KeyTables::ofAllNodes,
+            "controller-keys",
+            KeyTables::ofControllers,
+            "broker-keys",
+            KeyTables::ofBrokers,
+            "group-keys",
+            () -> Table.code(GroupKeys.names()) + "\n",
+            "topic-keys",
+            KeyTables::ofTopics,
+            "idle-topic-keys",
+            KeyTables::ofTopicsWithoutEffect,
+            "idle-keys",
+            KeyTables::ofNodesWithoutEffect,
+            "drills",
+            ReferencePagesTest::drills);
 
     static Stream<String> pages() {
         return REFERENCE.filesEndingIn(".md").stream()

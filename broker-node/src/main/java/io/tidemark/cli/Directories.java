@@ -1,0 +1,103 @@
+package io.tidemark.cli;
+
+import com.google.common.collect.Maps;
+import io.tidemark.config.DiskConfig;
+import io.tidemark.node.OwnAdmin;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** Asks one broker about its data directories, and gives it orders about them. */
+record Directories(Cluster cluster, int broker) {
+    Directories {
+        if (!cluster.liveBrokers().contains(broker)) {
+            throw new Failure("broker " + broker + " is unknown or down; start it, or name one of "
+                    + new TreeSet<>(cluster.liveBrokers()));
+        }
+    }
+
+    /** By path. */
+    Map<String, LogDirDescription> all() {
+        return new TreeMap<>(cluster.await(
+                cluster.admin.describeLogDirs(List.of(broker)).descriptions().get(broker)));
+    }
+
+    /** Returns the broker's spelling of a path. A relative one may be the end of exactly one directory. */
+    Optional<String> find(String typed) {
+        List<String> found = all().keySet().stream()
+                .filter(path -> Path.of(path).endsWith(Path.of(typed).normalize()))
+                .toList();
+        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+    }
+
+    String path(String typed) {
+        return find(typed)
+                .orElseThrow(() -> new Failure(
+                        "name one of the directories of broker " + broker + ", " + all().keySet() + ", not " + typed
+                                + "; a further one needs an entry in the inventory or in log.dirs, and a restart"));
+    }
+
+    boolean isOnline(String path) {
+        return all().get(path).error() == null;
+    }
+
+    static long logs(LogDirDescription directory, boolean future) {
+        return directory.replicaInfos().values().stream()
+                .filter(log -> log.isFuture() == future)
+                .count();
+    }
+
+    /** Other brokers would store an order as an unknown setting, and report success. */
+    void requireOrders() {
+        if (cluster.ifAllowed(cluster.config(ConfigResource.Type.BROKER, Integer.toString(broker)))
+                .filter(config -> config.get(DiskConfig.BALANCE) == null)
+                .isPresent()) {
+            throw new Failure(
+                    "broker " + broker + " takes no orders about disks: it runs Kafka, or an earlier Tidemark");
+        }
+    }
+
+    void order(String verb, String value) {
+        try {
+            cluster.await(new OwnAdmin(cluster.admin).setForBroker(broker, verb, value));
+        } catch (TimeoutException e) {
+            throw new Failure("broker " + broker + " has not finished yet, and may go on; 'disk list " + broker
+                    + "' and its log show the outcome");
+        }
+    }
+
+    /** Keeps the other cordons, also those of the broker's file or of a star. Returns false if nothing had to change. */
+    boolean cordon(String path, boolean wanted) {
+        Set<String> cordoned = new TreeSet<>(
+                Maps.filterValues(all(), LogDirDescription::isCordoned).keySet());
+        boolean changed = wanted ? cordoned.add(path) : cordoned.remove(path);
+        if (changed) {
+            order(DiskConfig.CORDONED, String.join(",", cordoned));
+        }
+        return changed;
+    }
+
+    /** Says what is at stake if a disk is given up. Clients cannot tell which offline disk has a replica. */
+    List<String> loss(String path) {
+        List<String> leaderless = cluster.topics(cluster.topicNames(true)).stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(one -> !Causes.hasLeader(one)
+                                && Causes.ids(one.replicas()).contains(broker))
+                        .map(one -> topic.name() + "-" + one.partition()))
+                .toList();
+        return List.of(
+                "this gives up all logs that broker " + broker + " had in " + path
+                        + "; if that disk is only unmounted, mount it and use 'disk online'",
+                leaderless.isEmpty()
+                        ? "all partitions of this broker that you may describe have a leader"
+                        : "these partitions have no leader, and may lose their last copy: "
+                                + String.join(", ", leaderless));
+    }
+}

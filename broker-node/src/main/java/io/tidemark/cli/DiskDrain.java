@@ -1,0 +1,63 @@
+package io.tidemark.cli;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.tidemark.model.metadata.OwnResource;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.common.KafkaException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "drain", description = "Cordons a disk, and moves its replicas to the broker's other disks.")
+final class DiskDrain extends DiskOrder {
+    private static final Duration LOOK = Duration.ofMillis(500);
+
+    @Option(names = "--wait", description = "waits until it has no replica; the moves go on after Ctrl-C")
+    private boolean await;
+
+    private volatile String state = "";
+
+    @Override
+    void run(Directories directories) {
+        String path = directories.path(typed);
+        if (directories.all().size() == 1) {
+            throw new Failure("broker " + broker + " has no other disk; 'tidemark retire " + broker + "' empties it");
+        }
+        boolean cordonedNow = directories.cordon(path, true);
+        try {
+            directories.order(OwnResource.DISK_DRAIN, path);
+        } catch (KafkaException refused) {
+            if (cordonedNow) {
+                directories.cordon(path, false);
+            }
+            throw refused;
+        }
+        if (!await) {
+            report(path, "draining", "; 'disk list " + broker + "' shows the progress");
+            return;
+        }
+        try (Progress progress = new Progress(terminal, true, () -> state)) {
+            while (!isEmpty(directories, path)) {
+                Uninterruptibles.sleepUninterruptibly(LOOK);
+            }
+        }
+        report(path, "drained", ", and takes no replicas until 'disk uncordon'");
+    }
+
+    private boolean isEmpty(Directories directories, String path) {
+        Map<String, LogDirDescription> all = directories.all();
+        LogDirDescription source = all.get(path);
+        if (source == null || source.error() != null) {
+            throw new Failure(path + " went offline before it was empty; see 'disk online' and 'disk forget'");
+        }
+        int left = source.replicaInfos().size();
+        state = Text.count(left, "replica") + " left";
+        if (all.values().stream().allMatch(disk -> Directories.logs(disk, true) == 0)) {
+            // The broker answers once the metadata has the finished moves. It orders failed ones anew, or says why it
+            // cannot.
+            directories.order(OwnResource.DISK_DRAIN, path);
+        }
+        return left == 0;
+    }
+}

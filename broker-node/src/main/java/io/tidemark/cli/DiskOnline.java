@@ -1,0 +1,15 @@
+package io.tidemark.cli;
+
+import io.tidemark.model.metadata.OwnResource;
+import picocli.CommandLine.Command;
+
+@Command(name = "online", description = "Brings a disk back that has failed or was missing.")
+final class DiskOnline extends DiskOrder {
+
+    @Override
+    void run(Directories directories) {
+        String path = directories.path(typed);
+        directories.order(OwnResource.DISK_ONLINE, path);
+        report(path, "online", "");
+    }
+}

@@ -1,0 +1,36 @@
+package io.tidemark.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Parameters;
+
+/** A command about one disk of one broker. */
+abstract class DiskOrder extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "BROKER", description = "its id")
+    int broker;
+
+    @Parameters(index = "1", paramLabel = "PATH", description = "the directory as in 'disk list', or its end")
+    String typed;
+
+    abstract void run(Directories directories) throws IOException;
+
+    /** A broker answers after 20 s at the latest. A client with less patience would send the order twice. */
+    @Override
+    final Map<String, String> defaults() {
+        return Map.of("request.timeout.ms", "25000");
+    }
+
+    @Override
+    final void run(Cluster cluster) throws IOException {
+        Directories directories = new Directories(cluster, broker);
+        directories.requireOrders();
+        run(directories);
+    }
+
+    void report(String path, String state, String more) {
+        print(
+                Table.object("broker", broker, "path", path, "state", state),
+                List.of(path + " of broker " + broker + " is " + state + more));
+    }
+}
