@@ -3,8 +3,9 @@
 
 usage: disk.py DIRECTORY PLACE DELAY_FILE
 
-DELAY_FILE holds the delay in milliseconds, 0 for none, and may change at any time. Ends when PLACE is unmounted, or with
-SIGTERM. Linux only; needs root and Python 3 with fusepy (on Debian: apt-get install -y python3-fusepy).
+DELAY_FILE holds the delay in milliseconds, 0 for none, and may change at any time. With the word "fail" in it every
+call ends with an I/O error, and with "hang" no sync of a file returns, except for segments. Ends when PLACE is unmounted,
+or with SIGTERM. Linux only; needs root and Python 3 with fusepy (on Debian: apt-get install -y python3-fusepy).
 """
 import errno
 import os
@@ -21,11 +22,22 @@ class SlowDisk(fuse.Operations):
     def __init__(self, root, delay_file):
         self.root, self.delay_file = root, delay_file
 
-    def _wait(self):
+    def __call__(self, operation, *arguments):
+        # FUSE locks a file during its sync, so the hanging sync of a segment would be a hanging write too.
+        while operation == "fsync" and not arguments[0].endswith(".log") and self._state() == "hang":
+            time.sleep(0.05)
+        if operation not in ("release", "releasedir", "destroy") and self._state() == "fail":
+            raise fuse.FuseOSError(errno.EIO)
+        return super().__call__(operation, *arguments)
+
+    def _state(self):
         with open(self.delay_file) as file:
-            delay_ms = int(file.read() or 0)
-        if delay_ms:
-            time.sleep(delay_ms / 1000)
+            return file.read().strip()
+
+    def _wait(self):
+        state = self._state()
+        if state.isdigit() and int(state):
+            time.sleep(int(state) / 1000)
 
     def _real(self, path):
         return self.root + path

@@ -85,7 +85,7 @@ class CiListsTest {
                 Drill drill = DrillReader.read(file.toString(), Files.readString(file));
                 shipped.add(drill.name()
                         + (drill.cutsNetworks() ? " hosts" : "")
-                        + (drill.slowDisks().isEmpty() ? "" : " slow-disks")
+                        + (drill.needsFuse() ? " slow-disks" : "")
                         + (drill.cluster().diskMb().isEmpty() ? "" : " small-disks")
                         + (drill.jumpsClocks() ? " faketime" : ""));
             }

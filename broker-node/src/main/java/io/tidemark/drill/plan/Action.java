@@ -36,6 +36,11 @@ public enum Action {
     PLUG("plug", Nodes.NEEDED, "undoes unplug, cut and impair"),
     SLOW_DISK("slow-disk", Nodes.NEEDED, "makes each write and sync slower", "delay"),
     RESTORE_DISK("restore-disk", Nodes.NEEDED, "undoes slow-disk"),
+    FAIL_DISK("fail-disk", Nodes.NEEDED, "every call to one of several disks ends with an I/O error", "disk"),
+    HANG_DISK("hang-disk", Nodes.NEEDED, "the syncs of one of several disks hang", "disk"),
+    RETURN_DISK("return-disk", Nodes.NEEDED, "undoes fail-disk and hang-disk, and brings the disks online"),
+    CROWD_DISK("crowd-disk", Nodes.NEEDED, "another program fills one of several small disks", "disk", "percent"),
+    MOVE_LOGS("move-logs", Nodes.NEEDED, "begins to move a broker's logs to one of its disks", "disk", "topic?"),
     JUMP_CLOCK("jump-clock", Nodes.NEEDED, "makes the node's wall clock jump", "by"),
     RESTORE_CLOCK("restore-clock", Nodes.NEEDED, "corrects the node's wall clock, which is another jump"),
     EXPIRE_CERTIFICATE("expire-certificate", Nodes.NEEDED, "restarts the node with a certificate that expires soon"),
@@ -92,6 +97,7 @@ public enum Action {
     boolean harms() {
         return switch (this) {
             case KILL, STOP, PAUSE, RESTART, ROLL, FILL_DISK, UNPLUG, CUT, EXPIRE_CERTIFICATE -> true;
+            case FAIL_DISK, HANG_DISK -> true;
             default -> false;
         };
     }
@@ -100,7 +106,7 @@ public enum Action {
     public boolean lasts() {
         return switch (this) {
             case KILL, STOP, PAUSE, FILL_DISK, UNPLUG, CUT, IMPAIR, SLOW_DISK, JUMP_CLOCK, WIPE -> true;
-            case EXPIRE_CERTIFICATE -> true;
+            case EXPIRE_CERTIFICATE, FAIL_DISK, HANG_DISK -> true;
             default -> false;
         };
     }
@@ -114,6 +120,7 @@ public enum Action {
                     case FILL_DISK -> FREE_DISK;
                     case UNPLUG, CUT, IMPAIR -> PLUG;
                     case SLOW_DISK -> RESTORE_DISK;
+                    case FAIL_DISK, HANG_DISK -> RETURN_DISK;
                     case JUMP_CLOCK -> RESTORE_CLOCK;
                     case EXPIRE_CERTIFICATE -> RENEW_CERTIFICATE;
                     default -> null;
@@ -123,19 +130,24 @@ public enum Action {
     /** True if the action only undoes others and is no fault itself. */
     public boolean undoes() {
         return switch (this) {
-            case START, RESUME, PLUG, FREE_DISK, RESTORE_DISK, RESTORE_CLOCK, RENEW_CERTIFICATE -> true;
+            case START, RESUME, PLUG, FREE_DISK, RESTORE_DISK, RETURN_DISK, RESTORE_CLOCK, RENEW_CERTIFICATE -> true;
             default -> false;
         };
     }
 
-    /** True if the action can explain a change of leader or ISR. A clock jump or a flipped bit must not cause any. */
+    /** True if the action can explain a change of leader or ISR. A clock jump, a flipped bit or a move must not. */
     public boolean accounts() {
-        return this != JUMP_CLOCK && this != ROT;
+        return this != JUMP_CLOCK && this != ROT && this != MOVE_LOGS && this != CROWD_DISK;
     }
 
     /** True if the action deletes or damages data that a node has stored. */
     public boolean destroys() {
         return this == WIPE || this == DELETE_FILE || this == CORRUPT_FILE;
+    }
+
+    /** True if the action takes one of a broker's several disks away. */
+    public boolean breaksDisk() {
+        return this == FAIL_DISK || this == HANG_DISK;
     }
 
     /** True if the action only sets the scene, and is no fault. */

@@ -11,18 +11,21 @@ import java.util.stream.IntStream;
  * @param prefix precedes the names that the file gives to topics, so that they are unique in a running cluster
  * @param settings properties by role: all, broker, controller
  * @param diskMb size in MiB of the small disks that some brokers get, by node id
+ * @param directories the number of disks of the brokers that have several, by node id
  */
 public record ClusterPlan(
         Layout layout,
         String prefix,
         Map<String, Map<String, String>> settings,
         Map<Integer, Integer> diskMb,
+        Map<Integer, Integer> directories,
         List<TopicPlan> topics) {
     public static final int FIRST_CONTROLLER = 101;
 
     public ClusterPlan {
         settings = Map.copyOf(settings);
         diskMb = Map.copyOf(diskMb);
+        directories = Map.copyOf(directories);
         topics = List.copyOf(topics);
     }
 

@@ -32,7 +32,8 @@ public record Drill(
     public Map<Measure, Bound> expected(boolean kafka) {
         Map<Measure, Bound> expected = new EnumMap<>(Measure.class);
         for (Measure measure : Measure.values()) {
-            if (workload.lacksFor(measure) != null) {
+            if (workload.lacksFor(measure) != null
+                    || measure.isOfDisks() && !bounds.ofAll().containsKey(measure)) {
                 continue;
             }
             Bound own = bounds.ofAll().getOrDefault(measure, measure.usual());
@@ -67,6 +68,20 @@ public record Drill(
 
     public boolean changesCertificates() {
         return steps.stream().map(Step::action).anyMatch(Action::changesCertificates);
+    }
+
+    /** True if some disk is behind FUSE. */
+    public boolean needsFuse() {
+        return !slowDisks().isEmpty()
+                || steps.stream().anyMatch(step -> step.action().breaksDisk());
+    }
+
+    /** Returns the numbers of the broker's disks that fail or hang in some step. */
+    public Set<Integer> breakingDisks(int broker) {
+        return new TreeSet<>(steps.stream()
+                .filter(step -> step.action().breaksDisk() && step.nodeWords().contains(Integer.toString(broker)))
+                .map(step -> (int) step.number("disk"))
+                .toList());
     }
 
     /** True if the nodes need wall clocks of their own. */

@@ -52,6 +52,9 @@ public final class DrillReader {
         if (drill.slowDisks().stream().anyMatch(cluster.diskMb()::containsKey)) {
             throw required(root, fields, "cluster").wrong("a disk can be small or slowed, not both");
         }
+        if (drill.slowDisks().stream().anyMatch(cluster.directories()::containsKey)) {
+            throw required(root, fields, "cluster").wrong("slow-disk is for brokers with one directory");
+        }
         return drill;
     }
 
@@ -104,7 +107,7 @@ public final class DrillReader {
 
     private static ClusterPlan cluster(YamlNode node, Layout running, String prefix) {
         Map<String, YamlNode> fields =
-                node.fields(Set.of("brokers", "controllers", "racks", "settings", "disks", "topics"));
+                node.fields(Set.of("brokers", "controllers", "racks", "settings", "disks", "directories", "topics"));
         Layout layout = running == null ? layout(fields) : running;
         Map<String, Map<String, String>> settings = new HashMap<>();
         if (fields.containsKey("settings")) {
@@ -112,15 +115,8 @@ public final class DrillReader {
                     .fields(Set.of("all", "broker", "controller"))
                     .forEach((role, values) -> settings.put(role, values.texts()));
         }
-        Map<Integer, Integer> disks = new HashMap<>();
-        if (fields.containsKey("disks")) {
-            fields.get("disks").fields().forEach((id, size) -> {
-                if (!id.matches("[1-9]") || !layout.brokers().contains(Integer.valueOf(id))) {
-                    throw size.wrong("unknown broker " + id);
-                }
-                disks.put(Integer.valueOf(id), (int) size.number(16, 4096));
-            });
-        }
+        Map<Integer, Integer> disks = byBroker(fields.get("disks"), layout, 16, 4096);
+        Map<Integer, Integer> directories = byBroker(fields.get("directories"), layout, 2, 9);
         List<TopicPlan> topics = new ArrayList<>();
         for (YamlNode topic : required(node, fields, "topics").items()) {
             topics.add(topic(topic, layout, prefix));
@@ -129,7 +125,20 @@ public final class DrillReader {
         if (topics.isEmpty()) {
             throw fields.get("topics").wrong("a drill needs a topic");
         }
-        return new ClusterPlan(layout, prefix, settings, disks, topics);
+        return new ClusterPlan(layout, prefix, settings, disks, directories, topics);
+    }
+
+    private static Map<Integer, Integer> byBroker(YamlNode node, Layout layout, int least, int most) {
+        Map<Integer, Integer> numbers = new HashMap<>();
+        if (node != null) {
+            node.fields().forEach((id, number) -> {
+                if (!id.matches("[1-9]") || !layout.brokers().contains(Integer.valueOf(id))) {
+                    throw number.wrong("unknown broker " + id);
+                }
+                numbers.put(Integer.valueOf(id), (int) number.number(least, most));
+            });
+        }
+        return numbers;
     }
 
     private static TopicPlan topic(YamlNode node, Layout layout, String prefix) {
@@ -327,6 +336,9 @@ public final class DrillReader {
             node.fields().forEach((key, value) -> {
                 if (key.matches(".*-[0-9]+")) {
                     byPartition.put(partition(value, key, cluster), boundsOfPartition(value));
+                } else if (measure(key, value).isOfDisks()
+                        && cluster.directories().isEmpty()) {
+                    throw value.wrong(key + " is measured only with cluster.directories");
                 } else if (workload.lacksFor(measure(key, value)) != null) {
                     throw value.wrong(key + " is measured only with a " + workload.lacksFor(measure(key, value))
                             + " in the workload");

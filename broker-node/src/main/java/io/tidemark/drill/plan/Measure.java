@@ -37,7 +37,10 @@ public enum Measure {
     ABORTED_RETURNED("aborted-returned", Bound.exactly(0), "aborted records of tables that read_committed delivered"),
     KEYS_LOST("keys-lost", Bound.exactly(0), "keys of tables that a reader did not get with their last value"),
     TOMBSTONES_LEFT("tombstones-left", Bound.exactly(0), "tombstones that tables still have a minute after the faults"),
-    JOBS_LOST("jobs-lost", Bound.exactly(0), "unacknowledged records of queues that their group never got again");
+    JOBS_LOST("jobs-lost", Bound.exactly(0), "unacknowledged records of queues that their group never got again"),
+    LEADER_MOVE_MS("leader-move-ms", Bound.ANY, "longest time from the fault of a disk to a partition's new leader"),
+    MOVE_PAUSE_MS("move-pause-ms", Bound.ANY, "longest pause of a partition for a move between disks"),
+    DISK_GAP("disk-gap", Bound.ANY, "percentage points between a broker's fullest and emptiest disk in the end");
 
     private final String key;
     private final Bound usual;
@@ -75,13 +78,18 @@ public enum Measure {
                     P99_BEFORE_US,
                     P99_US,
                     P99_LATE_US -> false;
-            default -> !isOfFurtherClients();
+            default -> !isOfFurtherClients() && !isOfDisks();
         };
     }
 
     /** True if only drills with processors, tables or queues take this measure. */
     public boolean isOfFurtherClients() {
         return isOfTransactions() || isOfTables() || this == JOBS_LOST;
+    }
+
+    /** True if the measure needs a broker with several disks, and is reported only if the file expects it. */
+    boolean isOfDisks() {
+        return this == LEADER_MOVE_MS || this == MOVE_PAUSE_MS || this == DISK_GAP;
     }
 
     /** True if only drills with tables take this measure. */

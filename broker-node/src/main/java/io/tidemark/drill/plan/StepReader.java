@@ -98,7 +98,12 @@ final class StepReader {
 
     private void checkAwait(YamlNode item, Map<String, String> arguments) {
         String until = arguments.get("until");
-        boolean ofOne = !Set.of("full-isr", "acks", "commits", "repaired").contains(until);
+        boolean ofDisks = Set.of("log-copying", "logs-moved", "disks-even").contains(until);
+        if (ofDisks && cluster.directories().isEmpty()) {
+            throw item.wrong("await " + until + " needs cluster.directories");
+        }
+        boolean ofOne =
+                !ofDisks && !Set.of("full-isr", "acks", "commits", "repaired").contains(until);
         if (ofOne && !arguments.containsKey("partition")) {
             throw item.wrong("await " + until + " needs partition");
         }
@@ -120,6 +125,13 @@ final class StepReader {
             throw item.wrong("a controller has no cable to the brokers; from: all takes every cable that a node has");
         }
         boolean byId = node.matches("[0-9]+");
+        if (arguments.containsKey("disk") || action == Action.RETURN_DISK) {
+            checkDisk(
+                    item,
+                    action,
+                    byId ? Integer.parseInt(node) : -1,
+                    Integer.parseInt(arguments.getOrDefault("disk", "1")));
+        }
         if (action == Action.JOIN
                 && (!byId
                         || controllers
@@ -142,6 +154,19 @@ final class StepReader {
         }
         if (action == Action.IMPAIR && !arguments.containsKey("delay") && !arguments.containsKey("loss")) {
             throw item.wrong("impair needs delay, loss, or both");
+        }
+    }
+
+    private void checkDisk(YamlNode item, Action action, int broker, int disk) {
+        if (disk > cluster.directories().getOrDefault(broker, 0)) {
+            throw item.wrong(action.key() + " needs the id of a broker to which cluster.directories gives that disk");
+        }
+        boolean small = cluster.diskMb().containsKey(broker);
+        if (action.breaksDisk() && small) {
+            throw item.wrong("a disk can be small or break, not both");
+        }
+        if (action == Action.CROWD_DISK && !small) {
+            throw item.wrong("crowd-disk needs a broker to which cluster.disks gives small disks");
         }
     }
 
@@ -255,6 +280,9 @@ final class StepReader {
             case "size" -> {
                 return Long.toString(value.number(0, 100));
             }
+            case "disk", "percent" -> {
+                return Long.toString(value.number(1, 99));
+            }
             case "mb" -> {
                 return Long.toString(value.number(1, 100_000));
             }
@@ -291,7 +319,10 @@ final class StepReader {
                         "acks",
                         "commits",
                         "moved",
-                        "repaired");
+                        "repaired",
+                        "log-copying",
+                        "logs-moved",
+                        "disks-even");
             }
             default -> throw value.wrong("unknown argument " + name);
         }

@@ -51,10 +51,16 @@ final class ClusterMaker {
             throw new DrillException("only a cluster of Tidemark can be secured for a drill");
         }
         ClusterPlan plan = drill.cluster();
+        if (kafka && !plan.directories().isEmpty()) {
+            throw new DrillException("only a cluster of Tidemark gets several disks for a drill");
+        }
         Surroundings surroundings = surroundings(drill, work);
         DrillCluster cluster = kafka ? kafka(drill, work, surroundings) : tidemark(drill, work, surroundings);
         drill.slowDisks().forEach(node -> surroundings.disks().mount(node, cluster.directory(node)));
-        plan.diskMb().forEach((node, size) -> Disks.mount(cluster.directory(node), size));
+        plan.diskMb().forEach((node, size) -> cluster.directories(node).forEach(disk -> Disks.mount(disk, size)));
+        for (int node : plan.directories().keySet()) {
+            drill.breakingDisks(node).forEach(disk -> surroundings.disks().mount(node, disk, cluster.disk(node, disk)));
+        }
         if (secure) {
             cluster.secure();
         } else {
@@ -79,7 +85,7 @@ final class ClusterMaker {
         }
         return new Surroundings(
                 network,
-                drill.slowDisks().isEmpty() ? null : new SlowDisks(programs, work),
+                drill.needsFuse() ? new SlowDisks(programs, work) : null,
                 drill.jumpsClocks() ? new Clocks(work, drill.cluster().layout().nodes()) : null);
     }
 
@@ -114,9 +120,7 @@ final class ClusterMaker {
                     .append(' ')
                     .append(own)
                     .append(' ')
-                    .append(role)
-                    .append('-')
-                    .append(node)
+                    .append(directories(role + "-" + node, plan.directories().getOrDefault(node, 1)))
                     .append(controller || rack.isEmpty() ? "" : " broker.rack=" + rack)
                     .append('\n');
         }
@@ -129,6 +133,16 @@ final class ClusterMaker {
                         .append(value)
                         .append('\n')));
         return lines.toString();
+    }
+
+    private static String directories(String name, int count) {
+        return count == 1
+                ? name
+                : String.join(
+                        ",",
+                        IntStream.rangeClosed(1, count)
+                                .mapToObj(disk -> name + "-disk-" + disk)
+                                .toList());
     }
 
     /** Returns the settings common to all drills, overridden by those of this one. */

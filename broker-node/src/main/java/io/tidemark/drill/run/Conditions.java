@@ -71,8 +71,12 @@ final class Conditions {
 
     /** Throws DrillException if the condition does not hold in time. */
     void await(Step step) {
+        await(step, condition(step));
+    }
+
+    void await(Step step, BooleanSupplier condition) {
         double limitS = Long.parseLong(step.arguments().getOrDefault("within", "" + USUAL_LIMIT_MS)) / 1000.0;
-        Waiting.until(step.words(), limitS, condition(step));
+        Waiting.until(step.words(), limitS, condition);
     }
 
     private BooleanSupplier condition(Step step) {

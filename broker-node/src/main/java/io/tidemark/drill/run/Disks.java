@@ -54,6 +54,25 @@ final class Disks {
         }
     }
 
+    /** Writes until so much of the disk is used. */
+    static void fill(Path directory, long percent) {
+        byte[] piece = new byte[PIECE];
+        try (OutputStream filler = Files.newOutputStream(directory.resolve(FILLER))) {
+            while (percentUsed(directory) < percent) {
+                filler.write(piece);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static double percentUsed(Path directory) {
+        return 100
+                - 100.0
+                        * directory.toFile().getUsableSpace()
+                        / directory.toFile().getTotalSpace();
+    }
+
     static void free(Path directory) {
         try {
             Files.deleteIfExists(directory.resolve(FILLER));

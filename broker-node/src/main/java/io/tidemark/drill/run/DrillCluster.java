@@ -38,8 +38,10 @@ final class DrillCluster {
     private final Path data;
     private final String bootstrap;
     private final Layout layout;
-    private final Map<Integer, Path> directories = new ConcurrentHashMap<>();
+    private final Map<Integer, List<Path>> directories = new ConcurrentHashMap<>();
     private final Surroundings surroundings;
+    /** Wiped brokers with several disks, which only start --new formats. */
+    private final Set<Integer> blank = ConcurrentHashMap.newKeySet();
 
     /**
      * @param own true if the drill has created the cluster
@@ -97,19 +99,39 @@ final class DrillCluster {
         return layout.nodes();
     }
 
-    /** Returns the data directory of a node, on the node's machine. */
+    /** Returns the first data directory of a node, on the node's machine. */
     Path directory(int node) {
+        return disk(node, 1);
+    }
+
+    /** @param number from 1 */
+    Path disk(int node, int number) {
+        return directories(node).get(number - 1);
+    }
+
+    /** Returns the file to which a node of the drill's own cluster logs. */
+    Path log(int node) {
+        return data.resolve("logs/node-" + node + "/node.log");
+    }
+
+    List<Path> directories(int node) {
         return directories.computeIfAbsent(
                 node,
                 id -> kafka
-                        ? data.resolve("node-" + id)
-                        : Path.of(query("directory", id.toString()).strip()));
+                        ? List.of(data.resolve("node-" + id))
+                        : query("directories", id.toString())
+                                .lines()
+                                .map(Path::of)
+                                .toList());
     }
 
     /** Returns a directory on this machine that has the folder of the broker's replica. */
     Path directoryWith(int broker, TopicPartition partition) {
         if (own) {
-            return directory(broker);
+            return directories(broker).stream()
+                    .filter(disk -> Files.isDirectory(disk.resolve(partition.toString())))
+                    .findFirst()
+                    .orElse(directory(broker));
         }
         Path copy = data.resolve("broker-" + broker);
         query(
@@ -160,7 +182,13 @@ final class DrillCluster {
 
     /** Starts the nodes in parallel and waits for all of them; throws DrillException if any did not become ready. */
     void start(Collection<Integer> nodes) {
-        inParallel(nodes, node -> query("start", Integer.toString(node)));
+        inParallel(nodes, node -> {
+            if (blank.remove(node)) {
+                query("start", Integer.toString(node), "--new");
+            } else {
+                query("start", Integer.toString(node));
+            }
+        });
     }
 
     private static void inParallel(Collection<Integer> nodes, IntConsumer work) {
@@ -217,9 +245,11 @@ final class DrillCluster {
         if (!own) {
             throw new DrillException("the disk of node " + node + " was not made by this drill");
         }
-        emptyDirectory(directory(node));
+        directories(node).forEach(DrillCluster::emptyDirectory);
         if (kafka) {
             query("format", Integer.toString(node));
+        } else if (directories(node).size() > 1) {
+            blank.add(node);
         } else {
             query("format", "--ignore-formatted");
         }

@@ -51,6 +51,9 @@ final class DrillRun {
     /** Topics that this drill has created, or may have created. */
     private final Set<String> made = ConcurrentHashMap.newKeySet();
 
+    /** The ballast of a drill with several disks: only its logs are long enough for a move to be cut short. */
+    private final Map<TopicPartition, List<Integer>> ballast = new HashMap<>();
+
     private long startMs;
     private long endMs;
     private String version;
@@ -228,6 +231,9 @@ final class DrillRun {
         found.put(Measure.DIED, (long) injector.died().size());
         List<TakeOver> takeOvers =
                 takeOvers(shown.get(partitions.get(0).toString()).changes());
+        if (!drill.cluster().directories().isEmpty()) {
+            attempt("measuring the disks", () -> measureDisks(admins, faults, shown));
+        }
         stopAndCompare(shown, records);
         cleaning.run();
         journal.tell("the drill has ended");
@@ -246,6 +252,18 @@ final class DrillRun {
                 notes,
                 reckoning.acked(),
                 reckoning.ackedOne());
+    }
+
+    private void measureDisks(Admins admins, List<Fault> faults, Map<String, DrillOutcome.Partition> shown) {
+        found.putAll(DiskMeasures.of(
+                cluster,
+                faults,
+                shown.values().stream().map(DrillOutcome.Partition::changes).toList()));
+        admins.insistOnLook(List.of()).forEach((partition, view) -> {
+            if (partition.topic().equals(Tending.BALLAST)) {
+                ballast.put(partition, view.isr());
+            }
+        });
     }
 
     private void add(Findings findings) {
@@ -334,6 +352,7 @@ final class DrillRun {
         ReplicaComparison comparison = new ReplicaComparison(cluster::directoryWith);
         shown.values()
                 .forEach(partition -> comparison.add(partition, readBack.getOrDefault(partition.id(), List.of())));
+        ballast.forEach(comparison::addUnread);
         comparison.count().ifPresent(count -> found.put(Measure.REPLICAS_DIFFER, count));
         examples.put(Measure.REPLICAS_DIFFER, comparison.differences());
         notes.addAll(comparison.notes());
@@ -372,6 +391,7 @@ final class DrillRun {
                     "this drill changes certificates or ACLs, which it does only in a cluster of its own");
         }
         boolean own = !drill.cluster().diskMb().isEmpty()
+                || !drill.cluster().directories().isEmpty()
                 || drill.cutsNetworks()
                 || drill.jumpsClocks()
                 || !drill.slowDisks().isEmpty()

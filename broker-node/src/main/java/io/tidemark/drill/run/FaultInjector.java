@@ -38,6 +38,7 @@ final class FaultInjector {
     private final Set<Integer> down = new TreeSet<>();
     private final Set<Integer> paused = new TreeSet<>();
     private final Hindrances hindrances;
+    private final SeveralDisks disks;
     private final SecurityChanges security;
     private final Set<Integer> expired = new TreeSet<>();
     private final Set<Integer> full = new TreeSet<>();
@@ -70,6 +71,7 @@ final class FaultInjector {
         this.finder = new NodeFinder(cluster, admins);
         this.hindrances = new Hindrances(cluster.surroundings());
         this.security = new SecurityChanges(cluster, admins, tell);
+        this.disks = new SeveralDisks(cluster, admins);
         this.survival = survival;
         this.guard = guard;
         this.conditions = conditions;
@@ -87,7 +89,8 @@ final class FaultInjector {
     Runnable run(Step step) {
         if (step.action() == Action.AWAIT) {
             tell.accept(step.words());
-            conditions.await(step);
+            disks.condition(step.argument("until"))
+                    .ifPresentOrElse(holds -> conditions.await(step, holds), () -> conditions.await(step));
             tell.accept("the condition " + step.argument("until") + " holds");
             return () -> {};
         }
@@ -204,6 +207,7 @@ final class FaultInjector {
         gone.addAll(paused);
         gone.addAll(hindrances.useless());
         gone.addAll(full);
+        gone.addAll(disks.broken());
         gone.addAll(expired);
         gone.addAll(died);
         return gone;
@@ -239,15 +243,23 @@ final class FaultInjector {
                 });
             case DELETE_FILE -> nodes.forEach(node -> damage(node, step.argument("file"), false));
             case CORRUPT_FILE -> nodes.forEach(node -> damage(node, step.argument("file"), true));
-            case ROT ->
+            case ROT -> {
+                TopicPartition partition = partition(step.argument("partition"));
                 conditions
                         .rot()
-                        .spread(nodes.stream().map(cluster::directory).toList(), partition(step.argument("partition")));
+                        .spread(
+                                nodes.stream()
+                                        .map(node -> cluster.directoryWith(node, partition))
+                                        .toList(),
+                                partition);
+            }
             case FILL_DISK -> {
                 full.addAll(nodes);
-                nodes.forEach(node -> Disks.fill(cluster.directory(node)));
+                nodes.forEach(node -> cluster.directories(node).forEach(Disks::fill));
             }
             case FREE_DISK -> free(nodes);
+            case FAIL_DISK, HANG_DISK, CROWD_DISK, MOVE_LOGS -> nodes.forEach(node -> disks.act(step, node));
+            case RETURN_DISK -> nodes.forEach(this::returnDisks);
             case UNPLUG, CUT, IMPAIR, SLOW_DISK, JUMP_CLOCK -> hindrances.hinder(step, nodes);
             case PLUG, RESTORE_DISK, RESTORE_CLOCK -> unhinder(step.action(), nodes);
             case EXPIRE_CERTIFICATE -> {
@@ -354,9 +366,15 @@ final class FaultInjector {
             return;
         }
         lastRepairMs = System.currentTimeMillis();
-        nodes.forEach(node -> Disks.free(cluster.directory(node)));
+        nodes.forEach(node -> cluster.directories(node).forEach(Disks::free));
         full.removeAll(nodes);
         faults.over(nodes, Action.FILL_DISK);
+    }
+
+    private void returnDisks(int node) {
+        lastRepairMs = System.currentTimeMillis();
+        disks.bringBack(node);
+        faults.over(Set.of(node), Action.FAIL_DISK, Action.HANG_DISK);
     }
 
     private void renew(Set<Integer> nodes) {
@@ -414,6 +432,7 @@ final class FaultInjector {
         }
         new TreeSet<>(full).forEach(node -> attempt(failures, () -> free(Set.of(node))));
         new TreeSet<>(paused).forEach(node -> attempt(failures, () -> resume(Set.of(node))));
+        disks.broken().forEach(node -> attempt(failures, () -> returnDisks(node)));
         attempt(failures, security::finish);
         new TreeSet<>(expired).forEach(node -> attempt(failures, () -> renew(Set.of(node))));
         Set<Integer> stopped = new TreeSet<>(down);

@@ -50,6 +50,14 @@ final class ReplicaComparison {
         differences.addAll(ReplicaFiles.differences(replicas, partition.id(), mark));
     }
 
+    /** Compares a partition that no client has read, up to the high watermark in the checkpoints. */
+    void addUnread(TopicPartition partition, List<Integer> brokers) {
+        Map<Integer, Path> replicas = new TreeMap<>();
+        brokers.forEach(broker -> replicas.put(broker, directories.apply(broker, partition)));
+        differences.addAll(
+                ReplicaFiles.differences(replicas, partition, ReplicaFiles.mark(replicas, partition, List.of())));
+    }
+
     /** Returns how many replicas differ; empty if no difference was found but not all replicas were compared. */
     OptionalLong count() {
         boolean all = notes.isEmpty() && problems.isEmpty();

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Mounts the directories of nodes through a program (scripts/drill/disk.py) that can delay each write and sync. They
+ * Mounts the directories of nodes through a program (scripts/drill/disk.py) that can delay writes and syncs, or fail. They
  * are mounted from the start, and without a delay until a step slows them. Linux, root and FUSE only.
  */
 final class SlowDisks {
@@ -23,7 +23,7 @@ final class SlowDisks {
     private final Path program;
     private final Path place;
     private final String python;
-    private final Map<Integer, Path> delays = new TreeMap<>();
+    private final Map<String, Path> delays = new TreeMap<>();
 
     /**
      * Throws DrillException if Python or its FUSE module is missing.
@@ -41,6 +41,15 @@ final class SlowDisks {
 
     /** Returns when the directory is mounted; throws DrillException if this process may not mount it. */
     void mount(int node, Path directory) {
+        mount(Integer.toString(node), directory);
+    }
+
+    /** Mounts one of a broker's several disks. */
+    void mount(int node, int disk, Path directory) {
+        mount(node + "." + disk, directory);
+    }
+
+    private void mount(String node, Path directory) {
         Path real = place.resolve("disk-" + node);
         Path delay = place.resolve("disk-" + node + ".delay");
         Path log = place.resolve("disk-" + node + ".log");
@@ -84,10 +93,23 @@ final class SlowDisks {
 
     /** Sets the delay from the next write or sync on; 0 ms removes it. */
     void delay(int node, long delayMs) {
+        set(Integer.toString(node), Long.toString(delayMs));
+    }
+
+    /** Makes all calls fail with EIO, or syncs hang. */
+    void breakDown(int node, int disk, boolean hangs) {
+        set(node + "." + disk, hangs ? "hang" : "fail");
+    }
+
+    void repair(int node, int disk) {
+        set(node + "." + disk, "0");
+    }
+
+    private void set(String node, String state) {
         Path file = delays.get(node);
         if (file == null) {
             throw new DrillException("the disk of node " + node + " cannot be slowed");
         }
-        Replacing.write(file, Long.toString(delayMs));
+        Replacing.write(file, state);
     }
 }

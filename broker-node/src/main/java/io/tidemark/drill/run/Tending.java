@@ -25,7 +25,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** Carries out the steps that use the balancer and undo. */
 record Tending(DrillCluster cluster, Admins admins) {
     private static final int LIMIT_S = 600;
-    private static final String BALLAST = "drill.ballast";
+    static final String BALLAST = "drill.ballast";
     private static final int BALLAST_PARTITIONS = 30;
     private static final int RECORD_BYTES = 10_000;
 

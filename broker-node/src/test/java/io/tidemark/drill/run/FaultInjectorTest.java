@@ -33,7 +33,7 @@ class FaultInjectorTest {
             cd "$(dirname "$0")"
             case $1 in
               bootstrap) echo 127.0.0.1:1 ;;
-              directory) echo "$PWD/node-$2" ;;
+              directories) echo "$PWD/node-$2" ;;
               start)
                 [ ! -e broken-$2 ] || { echo "node $2 is broken" >&2; exit 1; }
                 touch starting-$2

@@ -1,0 +1,33 @@
+# The first disk of broker 1 is behind FUSE; root is needed, and Python with fusepy.
+name: disk-returns
+promise: >
+  A disk that has failed comes back without a restart, catches up and leads again, and nothing is lost.
+cluster:
+  controllers: 1
+  directories: {1: 2}
+  topics:
+    - {name: orders, assignment: [[1, 2, 3], [2, 3, 1]]}
+    - {name: others, assignment: [[1, 2, 3], [3, 1, 2]]}
+workload:
+  producers:
+    - {name: steady, acks: all, rate: 25}
+  consumers:
+    - {name: reader}
+steps:
+  - {after: 0s, do: move-logs, node: 1, topic: orders, disk: 1}
+  - {after: 0s, do: move-logs, node: 1, topic: others, disk: 2}
+  - {after: 0s, do: await, until: logs-moved}
+  - {after: 3s, do: fail-disk, node: 1, disk: 1}
+  - {after: 0s, do: await, until: new-leader, partition: orders-0}
+  - {after: 0s, do: await, until: acks}
+  - {after: 0s, do: return-disk, node: 1}
+  - {after: 0s, do: await, until: full-isr}
+  - {after: 0s, do: elect, partition: orders-0, type: preferred}
+  - {after: 0s, do: await, until: acks}
+length: 5s
+expect:
+  lost: 0
+  died: 0
+  leader-move-ms: {most: 2000}
+  others-0: {changes: 0}
+  others-1: {changes: 0}
