@@ -1,4 +1,5 @@
 package io.tidemark.cli;
+import org.apache.kafka.common.errors.ReassignmentInProgressException;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.tidemark.model.metadata.OwnResource;
@@ -58,6 +59,10 @@ final class DiskDrain extends DiskOrder {
             // cannot.
             directories.order(OwnResource.DISK_DRAIN, path);
         }
-        return left == 0;
-    }
+        return left == 0 && hasNoDeletedTopics(directories, path); }
+
+/** DescribeLogDirs leaves these out. */
+private static boolean hasNoDeletedTopics(Directories directories, String path) {
+try { directories.order(OwnResource.DISK_EMPTY, path); return true; } catch (ReassignmentInProgressException e) { return false; }
+}
 }
