@@ -15,14 +15,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -139,24 +134,11 @@ public final class NodeDirectory implements AutoCloseable {
         if (!config.disks().several()) {
             return open(config.directory(), config.nodeId());
         }
-        List<String> problems = new ArrayList<>();
-        for (Path path : config.disks().directories()) {
-            try {
-                return CompletableFuture.supplyAsync(
-                                () -> open(path, config.nodeId()),
-                                task -> Threads.daemon("open-directory")
-                                        .newThread(task)
-                                        .start())
-                        .orTimeout(config.disks().failureTimeoutMs(), TimeUnit.MILLISECONDS)
-                        .join();
-            } catch (CompletionException e) {
-                problems.add(
-                        e.getCause() instanceof DirectoryException
-                                ? e.getCause().getMessage()
-                                : path + " does not answer");
-            }
-        }
-        throw new DirectoryException(String.join("\n", problems));
+        return AnyDirectory.first(
+                        config.disks().directories(),
+                        config.disks().failureTimeoutMs(),
+                        path -> Optional.of(open(path, config.nodeId())))
+                .orElseThrow();
     }
 
     /** Makes versions that know only one directory refuse this one. */

@@ -4,6 +4,7 @@ import io.tidemark.config.ConfigException;
 import io.tidemark.config.ControllerConfig;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.config.Variables;
+import io.tidemark.node.AnyDirectory;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
 import io.tidemark.node.FormatMain;
@@ -17,13 +18,14 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * Prepares and runs the node of {@code tidemark start --from-env}: {@code ContainerMain STANDALONE.properties FILE}. It writes
- * FILE from the environment, and formats the directories that are blank.
+ * FILE from the environment, and formats the directories that are blank; a node with several disks only if all are.
  */
 public final class ContainerMain {
     /** All nodes of a cluster must choose the same id without asking each other. */
@@ -45,7 +47,7 @@ public final class ContainerMain {
             SecretFile.write(file, settings.values());
             NodeConfig node = NodeConfig.load(file);
             awaitOwnNames(node);
-            format(file, node);
+            format(file, node, System.getenv());
         } catch (ConfigException | DirectoryException | IOException e) {
             System.err.println(e.getMessage());
             System.exit(1);
@@ -72,8 +74,19 @@ public final class ContainerMain {
         }
     }
 
-    private static void format(Path file, NodeConfig node) throws IOException, InterruptedException {
-        String cluster = clusterId(node);
+    static void format(Path file, NodeConfig node, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        Optional<String> stored = AnyDirectory.identity(node).map(DirectoryIdentity::clusterId);
+        String cluster = clusterId(environment, stored);
+        if (stored.isPresent()
+                && node.broker().filter(broker -> broker.disks().several()).isPresent()) {
+            if (!stored.get().equals(cluster)) {
+                throw new IOException(node.directories() + " belong to cluster " + stored.get()
+                        + ", but this is cluster " + cluster + "; check CLUSTER_ID and KAFKA_LOG_DIRS");
+            }
+            // D6: a blank directory may be the mount point of a missing disk.
+            return;
+        }
         List<String> words =
                 new ArrayList<>(List.of("format", "--ignore-formatted", "-c", file.toString(), "-t", cluster));
         ControllerConfig controller = node.controller().orElse(null);
@@ -92,11 +105,8 @@ public final class ContainerMain {
         }
     }
 
-    private static String clusterId(NodeConfig node) {
-        Stream<String> stored = node.directories().stream()
-                .flatMap(directory -> DirectoryIdentity.read(directory).stream())
-                .map(DirectoryIdentity::clusterId);
-        return Stream.concat(Stream.of("CLUSTER_ID", "KAFKA_CLUSTER_ID").map(System::getenv), stored)
+    private static String clusterId(Map<String, String> environment, Optional<String> stored) {
+        return Stream.concat(Stream.of("CLUSTER_ID", "KAFKA_CLUSTER_ID").map(environment::get), stored.stream())
                 .filter(id -> id != null && !id.isBlank())
                 .findFirst()
                 .orElse(DEFAULT_CLUSTER)

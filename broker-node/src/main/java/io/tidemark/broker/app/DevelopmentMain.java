@@ -22,8 +22,12 @@ import org.slf4j.LoggerFactory;
  * writes that file from the template, and formats the directory at the first start.
  */
 public final class DevelopmentMain {
-    private static final List<String> REPLACED =
-            List.of("log.dir", "metadata.log.dir", "advertised.listeners", "controller.quorum.bootstrap.servers");
+    private static final List<String> REPLACED = List.of(
+            "log.dir",
+            "cordoned.log.dirs",
+            "metadata.log.dir",
+            "advertised.listeners",
+            "controller.quorum.bootstrap.servers");
 
     private DevelopmentMain() {}
 

@@ -5,7 +5,7 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
-import io.tidemark.node.DirectoryIdentity;
+import io.tidemark.node.AnyDirectory;
 import io.tidemark.quorum.ratis.QuorumAdmin;
 import io.tidemark.quorum.status.StatusProbe;
 import io.tidemark.tls.Operator;
@@ -28,7 +28,7 @@ final class NodeFileCluster {
     NodeFileCluster(NodeConfig node) throws IOException, InterruptedException {
         this.node = node;
         Path directory = node.directories().get(0);
-        this.clusterId = DirectoryIdentity.read(directory)
+        this.clusterId = AnyDirectory.identity(node)
                 .orElseThrow(() ->
                         new IOException(directory + " is not formatted, or this user cannot enter it; run the command"
                                 + " on the node's machine, as the node's user"))

@@ -1,0 +1,70 @@
+package io.tidemark.broker.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.config.NodeConfig;
+import io.tidemark.node.DirectoryIdentity;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A container with two disks starts for the second time (D6). */
+@Tag("core")
+class ContainerFormatTest {
+    @TempDir
+    private Path root;
+
+    @BeforeEach
+    void firstStartFormatsAll() throws Exception {
+        start(Map.of("CLUSTER_ID", "shop"));
+        assertThat(List.of("a", "b"))
+                .allSatisfy(disk -> assertThat(identity(disk)).content().contains("cluster.id=shop"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void emptyMountPointStaysEmpty(String disk) throws Exception {
+        Files.delete(identity(disk));
+        start(Map.of());
+        assertThat(root.resolve(disk)).isEmptyDirectory();
+    }
+
+    @Test
+    void damagedDiskStopsTheStartOnlyIfNoOtherIsFormatted() throws Exception {
+        Files.writeString(identity("b"), "garbage");
+        start(Map.of());
+        Files.delete(identity("a"));
+        assertThatThrownBy(() -> start(Map.of())).hasMessageContaining("damaged");
+        assertThat(root.resolve("a")).isEmptyDirectory();
+    }
+
+    @Test
+    void anotherClusterIsRefusedAlsoIfTheFirstDiskIsDamaged() throws Exception {
+        Files.writeString(identity("a"), "garbage");
+        assertThatThrownBy(() -> start(Map.of("CLUSTER_ID", "other"))).hasMessageContaining("belong to cluster shop");
+    }
+
+    private Path identity(String disk) {
+        return root.resolve(disk).resolve(DirectoryIdentity.FILE);
+    }
+
+    private void start(Map<String, String> environment) throws Exception {
+        Path file = Files.write(
+                root.resolve("node.properties"),
+                List.of(
+                        "process.roles=broker",
+                        "node.id=1",
+                        "listeners=PLAINTEXT://localhost:9092",
+                        "controller.quorum.voters=101@localhost:9093",
+                        "log.dirs=" + root.resolve("a") + "," + root.resolve("b")));
+        ContainerMain.format(file, NodeConfig.load(file), environment);
+    }
+}
