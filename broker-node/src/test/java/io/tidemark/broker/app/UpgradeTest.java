@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
+import io.tidemark.config.DiskConfig;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.node.OwnAdmin;
@@ -50,6 +51,7 @@ class UpgradeTest {
                     .collect(Collectors.joining());
             cluster.succeeds("user add shop --group shop --transactional-id shop*" + rights, release);
             try (Upgrade upgrade = new Upgrade(cluster, loginOf("admin", cluster));
+                    UpgradeDisks disks = new UpgradeDisks(cluster, data);
                     UpgradeLoad load = new UpgradeLoad(loginOf("shop", cluster))) {
                 upgrade.admin.createTopics(UpgradeLoad.topics()).all().get();
                 upgrade.admin.createTopics(List.of(UpgradeErasure.TOPIC)).all().get();
@@ -79,6 +81,7 @@ class UpgradeTest {
                 changeAndCheck(users, load);
                 upgrade.awaitLevel(LEVEL_OF_THE_RELEASE);
                 refusesWhatNeedsTheLevel(upgrade.admin);
+                disks.secondIsRefused();
 
                 // An older active controller, with newer followers and brokers.
                 upgrade.goBack(3, release);
@@ -115,6 +118,9 @@ class UpgradeTest {
                 assertThat(own.describe(OwnResource.DELETED).get()).isEqualTo("[]");
                 load.whilePaused(upgrade::checkReplicas);
                 assertThat(load.acked(UpgradeLoad.PLAIN)).hasSizeGreaterThan(1000);
+                disks.secondTakesOver(upgrade);
+                load.awaitProgress();
+                load.check();
             }
         }
     }
@@ -152,6 +158,8 @@ class UpgradeTest {
                 .hasMessageContaining("tidemark.metadata.level=4");
         assertThatThrownBy(() -> new QueueClients(admin, Map.of())
                         .set(ConfigResource.Type.TOPIC, UpgradeLoad.PLAIN, Protection.KEY, "true"))
+                .hasMessageContaining("tidemark.metadata.level=4");
+        assertThatThrownBy(new OwnAdmin(admin).setForBroker(1, DiskConfig.CORDONED, "*")::get)
                 .hasMessageContaining("tidemark.metadata.level=4");
         assertThatThrownBy(new OwnAdmin(admin).order(OwnResource.BALANCE, OwnResource.RETIRE, 1)::get)
                 .hasMessageContaining("tidemark.metadata.level=4");
