@@ -51,12 +51,21 @@ public record DiskConfig(
 
     /** Explains why this broker cannot have that value of {@value #CORDONED}. */
     public Optional<String> cordonProblem(String value) {
-        return ENTRIES.splitToStream(value)
-                .filter(entry ->
-                        !value.strip().equals(ALL) && directories.stream().noneMatch(one -> names(entry, one)))
-                .findFirst()
-                .map(entry -> CORDONED + " takes " + ALL + " alone or entries of log.dirs, and " + entry
-                        + " is none of " + directories);
+        return starProblem(value)
+                .or(() -> ENTRIES.splitToStream(value)
+                        .filter(entry ->
+                                !entry.equals(ALL) && directories.stream().noneMatch(one -> names(entry, one)))
+                        .findFirst()
+                        .map(entry -> CORDONED + " takes " + ALL + " or entries of log.dirs, and " + entry
+                                + " is none of " + directories));
+    }
+
+    /** Explains why no broker can have that value of {@value #CORDONED}. */
+    public static Optional<String> starProblem(String value) {
+        List<String> entries = ENTRIES.splitToStream(value).distinct().toList();
+        return entries.contains(ALL) && entries.size() > 1
+                ? Optional.of("When " + CORDONED + " is set to " + ALL + ", it must not contain other values")
+                : Optional.empty();
     }
 
     /** @param value paths with commas between them, or a star for all */

@@ -76,7 +76,7 @@ public final class Keys {
                 choice("quorum.rpc", QuorumRpc.GRPC)
                         .says("Transport between the controllers, and from the brokers to them."),
                 list("log.dirs", null).says("Data directories of this node, one on each disk."),
-                list("log.dir", null).says("Data directory of this node if log.dirs is not set."),
+                list("log.dir", null).says("Data directories of this node if log.dirs is not set."),
                 list("listeners", "PLAINTEXT://:9092")
                         .says("Addresses that this node listens on, NAME://host:port; an empty host is every"
                                 + " interface; a controller needs them only without controller.quorum.voters."),
@@ -360,7 +360,7 @@ public final class Keys {
 
     private static List<KeyRow> controllers() {
         return List.of(
-                text("metadata.log.dir", null).says("Directory of the metadata log; by default log.dirs."),
+                text("metadata.log.dir", null).says("Directory of the metadata log; by default the first of log.dirs."),
                 integer("quorum.election.timeout.min.ms", 300, 50, MAX_INT)
                         .says("Least time in milliseconds without a leader after which a controller stands for"
                                 + " election."),

@@ -35,7 +35,7 @@ class ConfigReaderTest {
                 "log.durability", "maybe",
                 "auto.create.topics.enable", "yes",
                 "controller.quorum.voters", "localhost:9101",
-                "log.dirs", "/a,/b",
+                "log.dirs", "/a,/a/b",
                 "replica.lag.tme.max.ms", "1"));
         assertThat(refused.problems())
                 .containsExactlyInAnyOrder(
@@ -44,7 +44,7 @@ class ConfigReaderTest {
                         "log.durability = 'maybe': expected replicated or fsync",
                         "auto.create.topics.enable = 'yes': expected true or false",
                         "controller.quorum.voters = 'localhost:9101': expected id@host:port, separated by commas",
-                        "log.dirs = '/a,/b': expected one directory; several directories are not supported yet",
+                        "log.dirs = '/a,/a/b': expected separate directories, but /a/b is named twice, or lies in another",
                         "replica.lag.tme.max.ms is an unknown key; did you mean replica.lag.time.max.ms?");
         assertThat(refused).hasMessageContaining("7 problems");
     }
@@ -228,6 +228,16 @@ class ConfigReaderTest {
                 .contains("RackAwareReplicaSelector");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/c", "/a,/c", "*,/a"})
+    void cordonTakesOnlyAStarOrEntriesOfLogDirs(String value) {
+        assertThat(refused(Map.of("log.dirs", "/a,/b", DiskConfig.CORDONED, value))
+                        .problems())
+                .singleElement()
+                .asString()
+                .contains(DiskConfig.CORDONED);
+    }
+
     /** A node without them would let through what Kafka stops. */
     @ParameterizedTest
     @ValueSource(
@@ -235,8 +245,7 @@ class ConfigReaderTest {
                 "create.topic.policy.class.name=org.example.A",
                 "alter.config.policy.class.name=org.example.A",
                 "client.quota.callback.class=org.example.A",
-                "remote.log.storage.system.enable=true",
-                "cordoned.log.dirs=*"
+                "remote.log.storage.system.enable=true"
             })
     void aPromiseThatCannotBeKeptIsRefusedWithTheRemedy(String line) {
         String key = line.substring(0, line.indexOf('='));

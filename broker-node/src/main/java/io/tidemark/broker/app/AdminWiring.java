@@ -31,6 +31,6 @@ record AdminWiring(
                         config.shown(),
                         config.security().authorizer().isPresent(),
                         threads.blocking()),
-                disks.requests()::altering);
+                disks.requests());
     }
 }

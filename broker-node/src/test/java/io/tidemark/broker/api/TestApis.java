@@ -1,15 +1,19 @@
 package io.tidemark.broker.api;
 
 import io.tidemark.broker.api.admin.AdminApis;
+import io.tidemark.broker.api.admin.DiskRequests;
 import io.tidemark.broker.api.transactions.InitProducerIdHandler;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.coordinator.group.GroupSettings;
 import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
 import io.tidemark.broker.core.transaction.Answer;
 import io.tidemark.config.AutoTopicCreation;
+import io.tidemark.config.DiskConfig;
 import io.tidemark.config.KeyValues;
 import io.tidemark.config.NodeRole;
 import io.tidemark.model.metadata.ErrorCode;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -34,7 +38,11 @@ public final class TestApis {
                 ApiKeys.INIT_PRODUCER_ID,
                 new InitProducerIdHandler(
                         ids, (request, then) -> then.accept(Answer.undecided(ErrorCode.NOT_COORDINATOR))));
-        return AdminApis.register(apis, environment(quorum, brokerId));
+        AdminApis.Environment broker = environment(quorum, brokerId);
+        Path data = Path.of("/data");
+        DiskConfig disk = new DiskConfig(List.of(data), data, 30_000, -1, true, "", Long.MAX_VALUE);
+        // These brokers have no logs, and take no orders about disks.
+        return AdminApis.register(apis, broker, new DiskRequests(brokerId, disk, broker.image(), null));
     }
 
     private static AdminApis.Environment environment(FakeQuorum quorum, int brokerId) {

@@ -17,6 +17,7 @@ import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.net.SampleRequests;
+import io.tidemark.model.metadata.OwnResource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -268,6 +270,11 @@ class AccessTableTest {
                 row(ApiKeys.DESCRIBE_LOG_DIRS, cluster(DESCRIBE)).versions(3, LATEST),
                 row(ApiKeys.LIST_PARTITION_REASSIGNMENTS, cluster(DESCRIBE)),
                 row(ApiKeys.DESCRIBE_QUORUM, cluster(DESCRIBE)),
+                row(ApiKeys.ALTER_REPLICA_LOG_DIRS, cluster(ALTER)),
+                diskOrder(OwnResource.DISK_ONLINE),
+                diskOrder(OwnResource.DISK_FORMAT),
+                diskOrder(OwnResource.DISK_FORGET),
+                diskOrder(OwnResource.DISK_DRAIN),
                 row(ApiKeys.ELECT_LEADERS, cluster(ALTER)),
                 row(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, cluster(ALTER)),
                 row(ApiKeys.UPDATE_FEATURES, cluster(ALTER)),
@@ -296,6 +303,20 @@ class AccessTableTest {
                         .with(
                                 DeleteTopicsRequestData.class,
                                 data -> data.topics().forEach(topic -> topic.setTopicId(Uuid.ZERO_UUID))));
+    }
+
+    private static Row diskOrder(String verb) {
+        return row(ApiKeys.INCREMENTAL_ALTER_CONFIGS, cluster(ALTER))
+                .with(
+                        IncrementalAlterConfigsRequestData.class,
+                        data -> data.setValidateOnly(false)
+                                .resources()
+                                .forEach(resource -> resource.setResourceType(ConfigResource.Type.BROKER.id())
+                                        .setResourceName("1")
+                                        .configs()
+                                        .forEach(edit -> edit.setName(verb)
+                                                .setValue("/unknown")
+                                                .setConfigOperation(OpType.SET.id()))));
     }
 
     private static Row coordinator(int type, Need need) {

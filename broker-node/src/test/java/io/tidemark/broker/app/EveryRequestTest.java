@@ -141,6 +141,7 @@ class EveryRequestTest {
             right(ApiKeys.ALTER_CONFIGS, Set.of(), Set.of(INVALID_REQUEST)),
             right(ApiKeys.INCREMENTAL_ALTER_CONFIGS, Set.of(), Set.of(INVALID_REQUEST)),
             right(ApiKeys.DESCRIBE_LOG_DIRS, Set.of(NONE), Set.of(NONE)),
+            right(ApiKeys.ALTER_REPLICA_LOG_DIRS, Set.of(), Set.of(Errors.LOG_DIR_NOT_FOUND)),
             right(ApiKeys.ELECT_LEADERS, Set.of(NONE), Set.of(NONE, ELECTION_NOT_NEEDED)),
             right(
                     ApiKeys.ALTER_PARTITION_REASSIGNMENTS,

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.config.DiskConfig;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.BrokerKeys;
@@ -43,6 +44,8 @@ import java.util.stream.Collectors;
 final class ConfigChanges {
     /** Keys whose value is a list, each with the list that an unset key starts from. */
     private static final Map<String, String> LIST_KEYS = Map.of(
+            DiskConfig.CORDONED,
+            "",
             "match",
             "",
             "metrics",

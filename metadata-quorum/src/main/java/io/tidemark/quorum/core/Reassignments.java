@@ -92,8 +92,7 @@ final class Reassignments {
                 ? null
                 : new Problem(
                         ErrorCode.INVALID_REPLICATION_FACTOR,
-                        "The reassignment would change the replication factor from " + state.targetReplicas() + " to "
-                                + target.size());
+                        "The replication factor is changed from " + state.targetReplicas() + " to " + target.size());
     }
 
     /**

@@ -48,6 +48,8 @@ final class ReplicaPlacement {
     private ReplicaPlacement choosier;
     /** The racks that {@link #choosier} must span, as far as a partition has replicas. */
     private int racksToKeep;
+    /** The brokers that are left out because all their directories are cordoned. */
+    private List<Integer> cordoned = List.of();
 
     private ReplicaPlacement(List<Rack> racks, Seeded chance) {
         this.racks = racks;
@@ -64,6 +66,10 @@ final class ReplicaPlacement {
      */
     static ReplicaPlacement over(ClusterImage image, Set<Integer> full, Seeded chance) {
         ReplicaPlacement all = without(image, id -> false, chance);
+        all.cordoned = image.brokers().keySet().stream()
+                .filter(image.disks()::isCordoned)
+                .sorted()
+                .toList();
         if (!full.isEmpty() || !image.retiring().isEmpty()) {
             ReplicaPlacement staying = without(image, image.retiring()::contains, chance);
             all.choosier = staying;
@@ -93,7 +99,11 @@ final class ReplicaPlacement {
     String problem(int replicationFactor) {
         if (replicationFactor > usable) {
             return "the replication factor " + replicationFactor + " is larger than the number of live brokers, "
-                    + usable;
+                    + usable
+                    + (cordoned.isEmpty()
+                            ? ""
+                            : "; the brokers " + cordoned
+                                    + " do not count until their cordoned.log.dirs leaves a directory free");
         }
         return unfenced == 0 ? "all brokers are fenced or shutting down" : null;
     }

@@ -79,7 +79,7 @@ public final class BrokerKeys {
             return !key.endsWith(".enable") || value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false");
         }
         if (key.equals(DiskConfig.CORDONED)) {
-            return true;
+            return DiskConfig.starProblem(value).isEmpty();
         } else if (key.equals(DiskConfig.BALANCE)) {
             return value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false");
         } else if (!OWN.get(key).choices().isEmpty()) {

@@ -17,12 +17,13 @@ import org.junit.jupiter.api.Test;
 /** The guard of the controllers' port sees the same broker as the decoder (U4.3). */
 @Tag("core")
 class SpeakingBrokerTest {
-    /** Returns the component brokerId, unless it names the broker that a client wants to remove. */
+    /** Returns the component brokerId, unless it names the broker that a client or the controller acts on. */
     private static OptionalInt speaker(Object request) throws ReflectiveOperationException {
         for (RecordComponent component : request.getClass().getRecordComponents()) {
             if (component.getName().equals("brokerId")
                     && !(request instanceof QuorumCommand.UnregisterBroker
-                            || request instanceof QuorumCommand.RetireBroker)) {
+                            || request instanceof QuorumCommand.RetireBroker
+                            || request instanceof QuorumCommand.RebuildReplicas)) {
                 return OptionalInt.of((Integer) component.getAccessor().invoke(request));
             }
         }

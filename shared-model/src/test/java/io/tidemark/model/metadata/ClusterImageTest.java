@@ -10,6 +10,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.codec.SnapshotCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -401,5 +402,46 @@ class ClusterImageTest {
         assertThat(LocalChanges.between(before, both, 1).eligibility())
                 .as("told as changed already")
                 .isEmpty();
+    }
+
+    @Test
+    void everyFieldOfDisksAndSitesIsInSnapshotAndDigest() {
+        DiskState disk = new DiskState("a", "/a", DiskState.Status.ONLINE, false, 9, 5, "boot");
+        DiskState x = new DiskState("x", "/x", disk.status(), false, 9, 5, "boot");
+        DiskState y = new DiskState("y", "/y", disk.status(), false, 9, 5, "boot");
+        List<MetadataRecord> changes = new ArrayList<>();
+        Stream.of(
+                        disk,
+                        disk.offline(),
+                        disk.with(DiskState.Status.GIVEN_UP),
+                        new DiskState("b", "/a", disk.status(), false, 9, 5, "boot"),
+                        new DiskState("a", "/b", disk.status(), false, 9, 5, "boot"),
+                        new DiskState("a", "/a", disk.status(), true, 9, 5, "boot"),
+                        new DiskState("a", "/a", disk.status(), false, 8, 5, "boot"),
+                        new DiskState("a", "/a", disk.status(), false, 9, 4, "boot"),
+                        new DiskState("a", "/a", disk.status(), false, 9, 5, "other"))
+                .forEach(one -> changes.add(new MetadataRecord.DisksChanged(3, 1, "x", List.of(one, x, y))));
+        changes.add(new MetadataRecord.DisksChanged(3, 2, "x", List.of(disk, x, y)));
+        changes.add(new MetadataRecord.DisksChanged(3, 2, "y", List.of(disk, x, y)));
+        Stream.of(Site.in("a"), Site.in("x"), new Site("a", "x", 0), new Site("a", "x", 7))
+                .forEach(site -> changes.add(new MetadataRecord.ReplicasPlaced(3, site, List.of(P0, U0), false)));
+        changes.add(new MetadataRecord.ReplicasPlaced(3, Site.in("a"), List.of(P0, U0), true));
+        ClusterImage base = after(
+                cluster(),
+                new MetadataRecord.LevelFinalized(MetadataLevel.DISKS),
+                changes.get(0),
+                new MetadataRecord.ReplicasPlaced(3, Site.in("y"), List.of(P0, P1), false));
+
+        List<ClusterImage> images =
+                changes.stream().map(change -> after(base, change)).toList();
+
+        assertThat(images).extracting(ClusterImage::digest).doesNotHaveDuplicates();
+        for (ClusterImage image : images) {
+            ClusterImage restored = SnapshotCodec.decode(SnapshotCodec.encode(image));
+            assertThat(restored.disks().of(3))
+                    .isNotNull()
+                    .isEqualTo(image.disks().of(3));
+            assertThat(restored.digest()).isEqualTo(image.digest());
+        }
     }
 }

@@ -1,7 +1,6 @@
 package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.api.ApiDispatcher;
-import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.controllers.MetadataWaiter;
 import io.tidemark.broker.controllers.QuorumMembership;
 import io.tidemark.broker.controllers.QuorumPort;
@@ -11,7 +10,6 @@ import io.tidemark.config.KeyValues;
 import io.tidemark.model.metadata.ClusterImage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Registers the APIs that describe the cluster and change it. */
@@ -44,20 +42,19 @@ public final class AdminApis {
             Executor blocking) {}
 
     /** Registers the APIs that need no partition. */
-    public static ApiDispatcher.Builder register(ApiDispatcher.Builder apis, Environment broker) {
-        return register(apis, broker, UnaryOperator.identity());
-    }
-
-    /** @param disks puts itself in front of the changes of settings */
-    public static ApiDispatcher.Builder register(
-            ApiDispatcher.Builder apis, Environment broker, UnaryOperator<ApiHandler> disks) {
+    public static ApiDispatcher.Builder register(ApiDispatcher.Builder apis, Environment broker, DiskRequests disks) {
         TopicAutoCreation autoCreation = new TopicAutoCreation(broker.quorum(), broker.autoTopicCreation());
         QuorumRequest quorum = new QuorumRequest(broker.quorum(), broker.waiter());
         TopicConfigs topicConfigs =
                 new TopicConfigs(broker.brokerId(), broker.config().given());
         Supplier<ClusterImage> image = broker.image();
-        AlterConfigsHandlers alterConfigs =
-                new AlterConfigsHandlers(quorum, image, topicConfigs, broker.groups(), broker.brokerId());
+        AlterConfigsHandlers alterConfigs = new AlterConfigsHandlers(
+                quorum,
+                image,
+                topicConfigs,
+                broker.groups(),
+                new Cordons(broker.brokerId(), disks.config(), image, broker.waiter()),
+                broker.brokerId());
         OwnRequests own = new OwnRequests(
                 image,
                 quorum,
@@ -85,7 +82,7 @@ public final class AdminApis {
                         ApiKeys.CREATE_TOPICS,
                         new CreateTopicsHandler(image, quorum, topicConfigs, broker.defaultPartitions()))
                 .register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(image, quorum))
-                .register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, disks.apply(own.altering(alterConfigs::incrementally)))
+                .register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, disks.altering(own.altering(alterConfigs::incrementally)))
                 .register(ApiKeys.ALTER_CONFIGS, alterConfigs::wholly)
                 .register(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(image))
                 .register(ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(image, quorum))

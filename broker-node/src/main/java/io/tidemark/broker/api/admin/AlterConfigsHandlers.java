@@ -53,6 +53,7 @@ final class AlterConfigsHandlers {
     private final Supplier<ClusterImage> image;
     private final TopicConfigs topicConfigs;
     private final GroupConfigs groups;
+    private final Cordons cordons;
     private final int brokerId;
 
     AlterConfigsHandlers(
@@ -60,12 +61,14 @@ final class AlterConfigsHandlers {
             Supplier<ClusterImage> image,
             TopicConfigs topicConfigs,
             GroupConfigs groups,
+            Cordons cordons,
             int brokerId) {
         this.topicConfigs = topicConfigs;
         this.brokerId = brokerId;
         this.quorum = quorum;
         this.image = image;
         this.groups = groups;
+        this.cordons = cordons;
     }
 
     /** One resource of either request. {@code problem} is the reason why its edits are invalid, or null. */
@@ -161,7 +164,12 @@ final class AlterConfigsHandlers {
                     TopicChange.MAX_PER_REQUEST + " resources and " + MAX_EDITS + " keys can be changed per request");
         }
         String client = QuorumRequest.requester(call);
-        change.submit(quorum, TIMEOUT_MS, rows -> new QuorumCommand.AlterConfigs(rows, validateOnly, client), respond);
+        boolean ofBroker = wishes.stream().anyMatch(wish -> wish.type() == Type.BROKER.id());
+        change.submit(
+                quorum,
+                TIMEOUT_MS,
+                rows -> new QuorumCommand.AlterConfigs(rows, validateOnly, client),
+                ofBroker ? outcomes -> cordons.whenReported(() -> respond.accept(outcomes)) : respond);
     }
 
     private void ask(TopicChange<ConfigChange> change, Wish wish, boolean validateOnly) {
@@ -202,7 +210,10 @@ final class AlterConfigsHandlers {
             if (problem != null) {
                 refuse(change, wish, Errors.INVALID_CONFIG, problem);
             } else {
-                submit(change, wish, broker);
+                cordons.refusal(broker, wish.edits())
+                        .ifPresentOrElse(
+                                refusal -> refuse(change, wish, refusal.error(), refusal.message()),
+                                () -> submit(change, wish, broker));
             }
         } else {
             refuse(

@@ -1,6 +1,7 @@
 package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.api.ApiHandler;
+import io.tidemark.broker.api.RowLimit;
 import io.tidemark.broker.disks.DiskOrders;
 import io.tidemark.broker.disks.DiskRefusal;
 import io.tidemark.broker.net.Call;
@@ -8,14 +9,12 @@ import io.tidemark.config.DiskConfig;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -47,9 +46,20 @@ public record DiskRequests(int brokerId, DiskConfig config, Supplier<ClusterImag
             Set.of(OwnResource.DISK_ONLINE, OwnResource.DISK_FORMAT, OwnResource.DISK_FORGET, OwnResource.DISK_DRAIN);
 
     void moveReplicas(Call call) {
+        AlterReplicaLogDirsRequest request = (AlterReplicaLogDirsRequest) call.body();
+        long named = request.data().dirs().stream()
+                .flatMap(directory -> directory.topics().stream())
+                .mapToLong(topic -> topic.partitions().size())
+                .sum();
+        if (RowLimit.tooMany(named, image.get())
+                || request.data().dirs().stream()
+                        .anyMatch(directory -> directory.path().length() > LONGEST_PATH)) {
+            call.respond(request.getErrorResponse(0, Errors.INVALID_REQUEST.exception()));
+            return;
+        }
         Map<String, AlterReplicaLogDirTopicResult> topics = new LinkedHashMap<>();
         List<CompletableFuture<?>> rows = new ArrayList<>();
-        ((AlterReplicaLogDirsRequest) call.body()).partitionDirs().forEach((partition, path) -> {
+        request.partitionDirs().forEach((partition, path) -> {
             AlterReplicaLogDirPartitionResult row =
                     new AlterReplicaLogDirPartitionResult().setPartitionIndex(partition.partition());
             topics.computeIfAbsent(partition.topic(), name -> new AlterReplicaLogDirTopicResult().setTopicName(name))
@@ -69,7 +79,7 @@ public record DiskRequests(int brokerId, DiskConfig config, Supplier<ClusterImag
                         new AlterReplicaLogDirsResponseData().setResults(List.copyOf(topics.values())))));
     }
 
-    /** Answers a request that has nothing but one order, refuses a wrong cordon, and passes all others on. */
+    /** Answers a request that has nothing but one order, and passes all others on. */
     public ApiHandler altering(ApiHandler others) {
         return call -> {
             IncrementalAlterConfigsRequestData request = ((IncrementalAlterConfigsRequest) call.body()).data();
@@ -81,28 +91,10 @@ public record DiskRequests(int brokerId, DiskConfig config, Supplier<ClusterImag
                         order(call, request, asked, edit).thenAccept(error -> answerAll(call, request, error));
                         return;
                     }
-                    Optional<String> problem = cordonProblem(call, asked, edit);
-                    if (problem.isPresent()) {
-                        answerAll(call, request, new ApiError(Errors.INVALID_REQUEST, problem.get()));
-                        return;
-                    }
                 }
             }
             others.handle(call);
         };
-    }
-
-    private Optional<String> cordonProblem(Call call, AlterConfigsResource asked, AlterableConfig edit) {
-        if (!edit.name().equals(DiskConfig.CORDONED)
-                || edit.value() == null
-                || edit.configOperation() == OpType.DELETE.id()
-                || !call.rights().mayOnCluster(AclOperation.ALTER_CONFIGS)) {
-            return Optional.empty();
-        }
-        return asked.resourceName().isEmpty()
-                ? Optional.of(DiskConfig.CORDONED + " belongs to one broker, and has no default for the cluster")
-                : Optional.ofNullable(MetadataLevel.disksProblem(image.get().level()))
-                        .or(() -> isMe(asked) ? config.cordonProblem(edit.value()) : Optional.empty());
     }
 
     private boolean isMe(AlterConfigsResource asked) {

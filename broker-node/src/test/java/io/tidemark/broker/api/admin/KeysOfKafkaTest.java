@@ -36,6 +36,8 @@ class KeysOfKafkaTest {
             "health.port",
             "health.ssl",
             "health.token.file",
+            "log.dir.balance.enable",
+            "log.dir.rebuild.delay.ms",
             "log.dir.reserve.bytes",
             "log.durability",
             "log.scrub.interval.ms",
@@ -64,6 +66,7 @@ class KeysOfKafkaTest {
             "group.streams.num.warmup.replicas",
             "group.streams.task.offset.interval.ms",
             "leader.replication.throttled.rate",
+            "replica.alter.log.dirs.io.max.bytes.per.second",
             "producer.id.expiration.check.interval.ms");
 
     /** Keys that requests can change in Kafka but not here, with the reason. */
