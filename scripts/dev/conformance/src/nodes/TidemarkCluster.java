@@ -39,6 +39,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Controllers and brokers of one test in this process, with files below one directory that goes with them. */
@@ -73,7 +74,7 @@ final class TidemarkCluster implements Nodes {
             throw new RefusedException(e.problems());
         }
         Stream.concat(spec.controllers().stream(), spec.brokers().stream())
-                .forEach(id -> NodeDirectory.format(directory(id).toPath(), clusterId, id, false));
+                .forEach(id -> directories(id).forEach(one -> NodeDirectory.format(one.toPath(), clusterId, id, false)));
     }
 
     @Override
@@ -177,8 +178,18 @@ final class TidemarkCluster implements Nodes {
     }
 
     @Override
-    public File directory(int id) {
-        return root.resolve("node-" + id).toFile();
+    public List<File> directories(int id) {
+        return IntStream.range(0, spec.brokers().contains(id) ? spec.disksPerBroker() : 1)
+                .mapToObj(disk -> root.resolve("node-" + id + "-" + disk).toFile())
+                .toList();
+    }
+
+    private File directory(int id) {
+        return directories(id).get(0);
+    }
+
+    private String logDirs(int id) {
+        return directories(id).stream().map(File::getPath).collect(Collectors.joining(","));
     }
 
     @Override
@@ -292,7 +303,7 @@ final class TidemarkCluster implements Nodes {
     public Map<String, String> kafkaProperties(int id) {
         Map<String, String> properties = properties(id);
         properties.put("process.roles", "broker");
-        properties.put("log.dirs", directory(id).getPath());
+        properties.put("log.dirs", logDirs(id));
         properties.put("controller.listener.names", "CONTROLLER");
         properties.putIfAbsent("listeners", spec.listener() + "://localhost:" + ports().getOrDefault(id, 0));
         properties.putIfAbsent(
@@ -323,7 +334,7 @@ final class TidemarkCluster implements Nodes {
         Map<String, String> properties = properties(id);
         int port = ports().getOrDefault(id, 0);
         properties.put("process.roles", "broker");
-        properties.put("log.dirs", directory(id).getPath());
+        properties.put("log.dirs", logDirs(id));
         properties.putIfAbsent("listeners", spec.listener() + "://localhost:" + port);
         secureQuorum(properties, "broker-" + id);
         properties.putIfAbsent("listener.security.protocol.map", spec.listener() + ":" + spec.protocol());

@@ -23,6 +23,7 @@ interface Nodes {
     record Spec(
             Collection<Integer> controllers,
             Collection<Integer> brokers,
+            int disksPerBroker,
             String listener,
             String protocol,
             Map<String, String> properties,
@@ -90,7 +91,7 @@ interface Nodes {
     /** Deletes the ACLs that fit a filter, whose texts may be null. */
     void deleteAcls(Acl filter);
 
-    File directory(int id);
+    List<File> directories(int id);
 
     /** The properties that a broker of Kafka's would have been given. */
     Map<String, String> kafkaProperties(int id);

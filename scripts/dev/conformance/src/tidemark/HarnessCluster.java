@@ -44,6 +44,7 @@ public final class HarnessCluster {
         nodes = NodesClient.format(new Nodes.Spec(
                 List.of(CONTROLLER),
                 brokers,
+                1,
                 "PLAINTEXT",
                 "PLAINTEXT",
                 Map.of("transaction.version", Integer.toString(transactionVersion)),

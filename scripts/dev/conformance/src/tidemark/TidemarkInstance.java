@@ -59,10 +59,7 @@ public final class TidemarkInstance implements ClusterInstance {
         return IntStream.range(first, first + count).boxed().collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /**
-     * Makes the nodes' directories, one for each, however many the test asks for: what needs several is in exclusions.txt.
-     * Aborts the test if it asks for a cluster that Tidemark does not have.
-     */
+    /** Makes the nodes' directories. Aborts the test if it asks for a cluster that Tidemark does not have. */
     public void format() {
         if (config.brokerSecurityProtocol() != SecurityProtocol.PLAINTEXT
                 && config.brokerSecurityProtocol() != SecurityProtocol.SASL_PLAINTEXT) {
@@ -72,6 +69,7 @@ public final class TidemarkInstance implements ClusterInstance {
             cluster = NodesClient.format(new Nodes.Spec(
                     controllerIds,
                     brokerIds,
+                    config.numDisksPerBroker(),
                     config.brokerListenerName().value(),
                     config.brokerSecurityProtocol().name,
                     properties,
@@ -291,7 +289,8 @@ public final class TidemarkInstance implements ClusterInstance {
         TestUtils.waitForCondition(
                 () -> metadata().stream().noneMatch(seen -> seen.topics().containsKey(topic))
                         && brokerIds.stream()
-                                .noneMatch(id -> new File(cluster.directory(id), topic + "-0").exists()),
+                                .flatMap(id -> cluster.directories(id).stream())
+                                .noneMatch(directory -> new File(directory, topic + "-0").exists()),
                 60_000,
                 topic + " is not gone everywhere");
     }
