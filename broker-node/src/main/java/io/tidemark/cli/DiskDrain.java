@@ -1,5 +1,4 @@
 package io.tidemark.cli;
-import org.apache.kafka.common.errors.ReassignmentInProgressException;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.tidemark.model.metadata.OwnResource;
@@ -7,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.ReassignmentInProgressException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -59,10 +59,16 @@ final class DiskDrain extends DiskOrder {
             // cannot.
             directories.order(OwnResource.DISK_DRAIN, path);
         }
-        return left == 0 && hasNoDeletedTopics(directories, path); }
+        return left == 0 && hasNoDeletedTopics(directories, path);
+    }
 
-/** DescribeLogDirs leaves these out. */
-private static boolean hasNoDeletedTopics(Directories directories, String path) {
-try { directories.order(OwnResource.DISK_EMPTY, path); return true; } catch (ReassignmentInProgressException e) { return false; }
-}
+    /** DescribeLogDirs leaves these out. */
+    private static boolean hasNoDeletedTopics(Directories directories, String path) {
+        try {
+            directories.order(OwnResource.DISK_EMPTY, path);
+            return true;
+        } catch (ReassignmentInProgressException e) {
+            return false;
+        }
+    }
 }

@@ -162,7 +162,7 @@ abstract class ClusterScriptCases {
     }
 
     private static final String DRY = "brokers|nodes|copy-log 1 orders 0 copies|"
-+ "directories 1|disk list|disk format 1 b1 --yes|"
+            + "directories 1|disk list|disk format 1 b1 --yes|"
             + "deploy|deploy --start|format --ignore-formatted|format --from-image FOLDER/image"
             + "|up|down|status|status --json|health|health --json|wait-healthy --timeout 5|why t 0|start 1|start 105"
             + "|start 1 --new|start 105 --new|stop 1|stop 105 --force|restart 1|restart 1 --force|safe-to-stop 1|roll|roll --only brokers|kill 1|pause 1|resume 105|quorum members|quorum add 104"

@@ -1,6 +1,4 @@
 package io.tidemark.node;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,7 +6,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,9 +35,9 @@ public final class DiskReserve {
     private static final int PIECE = 1 << 20;
 
     /** The directories for which a thread waits. A disk that is opened again and again needs only one. */
-private static final Set<Path> AWAITED = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> AWAITED = ConcurrentHashMap.newKeySet();
 
-private DiskReserve() {}
+    private DiskReserve() {}
 
     /** Deletes the reserve. */
     static void free(Path directory) throws IOException {
@@ -49,7 +49,11 @@ private DiskReserve() {}
      * that the directory was opened.
      */
     public static void keep(Path directory) {
-        if (AWAITED.add(directory)) { Threads.daemon("disk-reserve").newThread(() -> keepTrying(directory)).start(); }
+        if (AWAITED.add(directory)) {
+            Threads.daemon("disk-reserve")
+                    .newThread(() -> keepTrying(directory))
+                    .start();
+        }
     }
 
     private static void keepTrying(Path directory) {
@@ -62,7 +66,9 @@ private DiskReserve() {}
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally { AWAITED.remove(directory); }
+        } finally {
+            AWAITED.remove(directory);
+        }
     }
 
     private static boolean made(Path directory, boolean told) {

@@ -143,16 +143,19 @@ public final class DiskOrders {
     }
 
     /** Fails unless the metadata names the directory for no replica. */
-public CompletableFuture<Void> requireEmpty(String path) {
-return inTurn(() -> {
-String id = serving(path).id();
-BrokerDisks disks = disks();
-if (keeper.image().partitionsOf(disks.brokerId()).stream().anyMatch(replica -> disks.site(replica).names(id))) { throw new DiskRefusal(Errors.REASSIGNMENT_IN_PROGRESS, path + " still has replicas"); }
-return CompletableFuture.completedFuture(null);
-});
-}
+    public CompletableFuture<Void> requireEmpty(String path) {
+        return inTurn(() -> {
+            String id = serving(path).id();
+            BrokerDisks disks = disks();
+            if (keeper.image().partitionsOf(disks.brokerId()).stream()
+                    .anyMatch(replica -> disks.site(replica).names(id))) {
+                throw new DiskRefusal(Errors.REASSIGNMENT_IN_PROGRESS, path + " still has replicas");
+            }
+            return CompletableFuture.completedFuture(null);
+        });
+    }
 
-/** D7: brings a directory back, or with {@code format} a new disk in. */
+    /** D7: brings a directory back, or with {@code format} a new disk in. */
     public CompletableFuture<Void> online(String path, boolean format) {
         return inTurn(() -> {
             Drive drive = drive(path);

@@ -246,20 +246,21 @@ class SeveralDisksTest {
     }
 
     @Test
-void diskIsEmptyOnlyWithoutItsDeletedTopics() throws Exception {
-start(1, "a", "b");
-admin.deleteTopics(List.of(TOPIC)).all().get();
-await().until(() -> partitionsOn("a").isEmpty());
-assertThatThrownBy(() -> order(OwnResource.DISK_EMPTY, "a")).hasMessageContaining("still has replicas");
+    void diskIsEmptyOnlyWithoutItsDeletedTopics() throws Exception {
+        start(1, "a", "b");
+        admin.deleteTopics(List.of(TOPIC)).all().get();
+        await().until(() -> partitionsOn("a").isEmpty());
+        assertThatThrownBy(() -> order(OwnResource.DISK_EMPTY, "a")).hasMessageContaining("still has replicas");
 
-order(DiskConfig.CORDONED, "a");
-order(OwnResource.DISK_DRAIN, "a");
+        order(DiskConfig.CORDONED, "a");
+        order(OwnResource.DISK_DRAIN, "a");
 
-await().ignoreExceptions().untilAsserted(() -> order(OwnResource.DISK_EMPTY, "a"));
-assertThat(root.resolve("b").toFile().list((folder, name) -> name.startsWith("~"))).hasSize(PARTITIONS);
-}
+        await().ignoreExceptions().untilAsserted(() -> order(OwnResource.DISK_EMPTY, "a"));
+        assertThat(root.resolve("b").toFile().list((folder, name) -> name.startsWith("~")))
+                .hasSize(PARTITIONS);
+    }
 
-@Test
+    @Test
     void brokerEndsWithItsLastDisk() throws Exception {
         start(1, "a", "b");
         unmount("a");

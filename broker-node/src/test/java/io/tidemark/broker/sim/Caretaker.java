@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
-import io.tidemark.config.DiskConfig;
 
 import com.google.common.collect.Iterables;
+import io.tidemark.config.DiskConfig;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.WallTime;
@@ -46,15 +46,21 @@ final class Caretaker {
     }
 
     void begin() {
-configure(set(BalanceSettings.MODE, "on"), set(BalanceSettings.REPLACE_AFTER, chance.between(0, 900_000)), set(Deletion.RETENTION, chance.between(3_000, 60_000)));
-step();
-}
+        configure(
+                set(BalanceSettings.MODE, "on"),
+                set(BalanceSettings.REPLACE_AFTER, chance.between(0, 900_000)),
+                set(Deletion.RETENTION, chance.between(3_000, 60_000)));
+        step();
+    }
 
-private void configure(QuorumCommand.ConfigEdit... edits) {
-quorum.submit(new QuorumCommand.AlterConfigs(List.of(new QuorumCommand.ConfigChange(ConfigResource.CLUSTER_DEFAULT, false, List.of(edits))), false, "operator"));
-}
+    private void configure(QuorumCommand.ConfigEdit... edits) {
+        quorum.submit(new QuorumCommand.AlterConfigs(
+                List.of(new QuorumCommand.ConfigChange(ConfigResource.CLUSTER_DEFAULT, false, List.of(edits))),
+                false,
+                "operator"));
+    }
 
-private static QuorumCommand.ConfigEdit set(String key, Object value) {
+    private static QuorumCommand.ConfigEdit set(String key, Object value) {
         return new QuorumCommand.ConfigEdit(QuorumCommand.ConfigEdit.Kind.SET, key, value.toString());
     }
 
@@ -67,11 +73,11 @@ private static QuorumCommand.ConfigEdit set(String key, Object value) {
             balance(image);
             act(image, hidden);
         } else {
-if (sim.hasDisks() && !image.configs(ConfigResource.CLUSTER_DEFAULT).containsKey(DiskConfig.MOVE_RATE)) {
-// The throttle ends with the faults.
-configure(set(DiskConfig.MOVE_RATE, Long.MAX_VALUE));
-}
-hidden.forEach(
+            if (sim.hasDisks() && !image.configs(ConfigResource.CLUSTER_DEFAULT).containsKey(DiskConfig.MOVE_RATE)) {
+                // The throttle ends with the faults.
+                configure(set(DiskConfig.MOVE_RATE, Long.MAX_VALUE));
+            }
+            hidden.forEach(
                     one -> restore(one, image.topic(one.name()) == null ? one.name() : "r" + one.topicId(), false));
         }
         sim.queue().after(STEP_MICROS, this::step);

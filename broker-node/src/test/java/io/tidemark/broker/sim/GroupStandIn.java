@@ -12,7 +12,6 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.TransactionWrites;
 import io.tidemark.broker.partition.TransactionalWrite;
 import io.tidemark.broker.partition.loop.Partitions;
-import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
@@ -148,10 +147,10 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
 
     /** T5.4: returns the committed offset of each group, from the files of one replica. */
     static Map<String, Integer> load(Machine machine, PartitionId partition) {
-Map<String, Integer> committed = new TreeMap<>();
+        Map<String, Integer> committed = new TreeMap<>();
         Map<Long, Map<String, Integer>> pending = new HashMap<>();
         Path directory = machine.folder(machine.process().host(partition));
-for (String file : new TreeSet<>(machine.names(directory))) {
+        for (String file : new TreeSet<>(machine.names(directory))) {
             if (!file.endsWith(".log")) {
                 continue;
             }

@@ -44,7 +44,13 @@ final class DiskChanges {
     /** Returns the directories as they are after a registration: an unreadable one may be any that is missing (D6). */
     static BrokerDisks registered(BrokerDisks before, QuorumCommand.RegisterBroker command) {
         Map<String, DiskState> disks = new LinkedHashMap<>();
-        command.everyDisk().forEach(one -> disks.put(one.disk().id(), one.disk()));
+        for (DiskReport told : command.everyDisk()) {
+            // The broker learns of its cordons only from the metadata, and reports a change then.
+            DiskState old = before.disk(told.disk().id());
+            disks.put(
+                    told.disk().id(),
+                    old != null && old.cordoned() ? told.disk().withCordon() : told.disk());
+        }
         if (!command.disks().complete()) {
             before.disks().forEach(disk -> disks.putIfAbsent(disk.id(), disk.offline()));
         }

@@ -1,16 +1,16 @@
 package io.tidemark.quorum.core;
-import io.tidemark.model.metadata.LocalChanges;
-import io.tidemark.model.metadata.ClusterImage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.codec.SnapshotCodec;
 import io.tidemark.model.metadata.BrokerDisks;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
+import io.tidemark.model.metadata.LocalChanges;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
@@ -146,16 +146,25 @@ class DisksTest {
     }
 
     @Test
-void leaderLearnsOfAFailedDiskOutsideItsIsr() {
-restart("a+ b c", true);
-ClusterImage before = c.image;
+    void leaderLearnsOfAFailedDiskOutsideItsIsr() {
+        restart("a+ b c", true);
+        ClusterImage before = c.image;
 
-report("a- b c", null);
+        report("a- b c", null);
 
-assertThat(LocalChanges.between(before, c.image, 2).eligibility()).containsExactly(c.state());
-}
+        assertThat(LocalChanges.between(before, c.image, 2).eligibility()).containsExactly(c.state());
+    }
 
-@Test
+    @Test
+    void cordonOutlivesARestart() {
+        report("a! b! c!", null);
+
+        restart("a+ b c", true);
+
+        assertThat(c.image.disks().isCordoned(1)).isTrue();
+    }
+
+    @Test
     void lateOrImpossibleReportsChangeNothing() {
         QuorumCommand late = command("a- b c", null);
         report("a b c", Site.in("c"));

@@ -49,4 +49,8 @@ public record DiskState(
     public DiskState offline() {
         return online() ? with(Status.OFFLINE) : this;
     }
+
+    public DiskState withCordon() {
+        return new DiskState(id, path, status, true, capacity, free, evidence);
+    }
 }

@@ -98,11 +98,15 @@ public record LocalChanges(
         }
         for (BrokerState broker : after.brokers().values()) {
             boolean same = before.broker(broker.id()) == broker;
-if (same && !(hasOfflineDisk(before, broker) || hasOfflineDisk(after, broker))) { continue; }
+            if (same && !(hasOfflineDisk(before, broker) || hasOfflineDisk(after, broker))) {
+                continue;
+            }
             for (PartitionId id : after.partitionsOf(broker.id())) {
                 PartitionState state = after.partition(id);
-                boolean differs = !same || before.disks().isOffline(broker.id(), id) != after.disks().isOffline(broker.id(), id);
-if (differs && state.leader() == brokerId && touched.add(id)) {
+                boolean differs = !same
+                        || before.disks().isOffline(broker.id(), id)
+                                != after.disks().isOffline(broker.id(), id);
+                if (differs && state.leader() == brokerId && touched.add(id)) {
                     result.add(state);
                 }
             }
@@ -110,5 +114,8 @@ if (differs && state.leader() == brokerId && touched.add(id)) {
         return result;
     }
 
-private static boolean hasOfflineDisk(ClusterImage image, BrokerState broker) { BrokerDisks disks = image.disks().of(broker.id()); return disks != null && !disks.disks().stream().allMatch(DiskState::online); }
+    private static boolean hasOfflineDisk(ClusterImage image, BrokerState broker) {
+        BrokerDisks disks = image.disks().of(broker.id());
+        return disks != null && !disks.disks().stream().allMatch(DiskState::online);
+    }
 }

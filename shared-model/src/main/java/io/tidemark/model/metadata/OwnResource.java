@@ -31,8 +31,8 @@ public final class OwnResource {
     public static final String DISK_FORMAT = "~disk.format";
     public static final String DISK_FORGET = "~disk.forget";
     public static final String DISK_DRAIN = "~disk.drain";
-/** Changes nothing, and fails with REASSIGNMENT_IN_PROGRESS while the directory has replicas, also of deleted topics. */
-public static final String DISK_EMPTY = "~disk.empty";
+    /** Changes nothing, and fails with REASSIGNMENT_IN_PROGRESS while the directory has replicas, also of deleted topics. */
+    public static final String DISK_EMPTY = "~disk.empty";
 
     /**
      * @param nameTaken true if another topic has the name now

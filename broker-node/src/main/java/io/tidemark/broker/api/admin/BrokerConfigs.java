@@ -2,6 +2,7 @@ package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.api.admin.TopicConfigs.Origin;
 import io.tidemark.broker.coordinator.group.GroupSettings;
+import io.tidemark.config.DiskConfig;
 import io.tidemark.config.KafkaKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.KeyValues;
@@ -33,7 +34,7 @@ final class BrokerConfigs {
         file.keys().forEach(key -> keys.put(key.name(), key));
         GroupSettings.keys().forEach(key -> keys.put(key.name(), key));
         for (Key key : keys.values()) {
-            if (file.standard(key) != null) {
+            if (file.standard(key) != null && !key.name().equals(DiskConfig.MOVE_RATE)) {
                 standards.put(key.name(), file.standard(key));
             }
         }
@@ -74,7 +75,10 @@ final class BrokerConfigs {
             while (!origins.isEmpty() && !origins.get(0).key().equals(name)) {
                 origins.remove(0);
             }
-            values.add(new Value(name, key(name), origins));
+            // Kafka lists a throttle only if it is set. The two of replication stay, because a release has listed them.
+            if (!origins.isEmpty() || !name.equals(DiskConfig.MOVE_RATE)) {
+                values.add(new Value(name, key(name), origins));
+            }
         }
         return values;
     }

@@ -42,8 +42,12 @@ public record DiskRequests(int brokerId, DiskConfig config, Supplier<ClusterImag
     private static final long PATIENCE_MS = 20_000;
 
     private static final int LONGEST_PATH = 4_096;
-    private static final Set<String> VERBS =
-            Set.of(OwnResource.DISK_ONLINE, OwnResource.DISK_FORMAT, OwnResource.DISK_FORGET, OwnResource.DISK_DRAIN);
+    private static final Set<String> VERBS = Set.of(
+            OwnResource.DISK_ONLINE,
+            OwnResource.DISK_FORMAT,
+            OwnResource.DISK_FORGET,
+            OwnResource.DISK_DRAIN,
+            OwnResource.DISK_EMPTY);
 
     void moveReplicas(Call call) {
         AlterReplicaLogDirsRequest request = (AlterReplicaLogDirsRequest) call.body();
@@ -119,6 +123,7 @@ public record DiskRequests(int brokerId, DiskConfig config, Supplier<ClusterImag
         return outcome(
                 switch (edit.name()) {
                     case OwnResource.DISK_FORGET -> orders.forget(edit.value());
+                    case OwnResource.DISK_EMPTY -> orders.requireEmpty(edit.value());
                     case OwnResource.DISK_DRAIN -> orders.drain(edit.value());
                     default -> orders.online(edit.value(), edit.name().equals(OwnResource.DISK_FORMAT));
                 });

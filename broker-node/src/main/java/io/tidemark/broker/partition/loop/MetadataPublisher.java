@@ -212,7 +212,8 @@ public final class MetadataPublisher implements MetadataWaiter {
     }
 
     private static boolean hasOfflineReplica(PartitionState state, ClusterImage image) {
-        return !image.disks().isEmpty() && state.replicas().stream().anyMatch(id -> image.disks().isOffline(id, state.id()));
+        return !image.disks().isEmpty()
+                && state.replicas().stream().anyMatch(id -> image.disks().isOffline(id, state.id()));
     }
 
     private void complete(long index) {

@@ -66,7 +66,6 @@ class KeysOfKafkaTest {
             "group.streams.num.warmup.replicas",
             "group.streams.task.offset.interval.ms",
             "leader.replication.throttled.rate",
-            "replica.alter.log.dirs.io.max.bytes.per.second",
             "producer.id.expiration.check.interval.ms");
 
     /** Keys that requests can change in Kafka but not here, with the reason. */
