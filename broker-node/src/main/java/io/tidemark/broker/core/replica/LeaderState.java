@@ -67,7 +67,7 @@ final class LeaderState {
             if (replica == self()) {
                 continue;
             }
-            // R7.25, D7: outside the ISR, a new epoch may stand for a new log.
+            // R6.40, D7: outside the ISR, a new epoch may stand for a new log.
             FollowerProgress known =
                     reelected && partition.isr().contains(replica) ? before.followers.get(replica) : null;
             FollowerProgress progress = known != null ? known : new FollowerProgress(replica);

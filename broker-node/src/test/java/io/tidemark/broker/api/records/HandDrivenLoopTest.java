@@ -313,7 +313,7 @@ class HandDrivenLoopTest extends HandDrivenBroker {
         LogDirectory only = partitions.directories().only();
         only.room().update(1_000, 500);
         DescribeLogDirsHandler handler = new DescribeLogDirsHandler(
-                1, publisher::image, partitions, List.of(new FixedDrive(root, only, "")), path -> false);
+                1, publisher::image, partitions, List.of(new FixedDrive(only.path(), only, "")), path -> false);
         DescribeLogDirsRequestData one = new DescribeLogDirsRequestData();
         one.topics()
                 .add(new DescribeLogDirsRequestData.DescribableLogDirTopic()
@@ -328,7 +328,7 @@ class HandDrivenLoopTest extends HandDrivenBroker {
                     .singleElement()
                     .satisfies(row -> assertThat(row.partitions()).hasSize(2));
             DescribeLogDirsResponseData.DescribeLogDirsResult named = describe(handler, one, version);
-            assertThat(named.logDir()).isEqualTo(root.toString());
+            assertThat(named.logDir()).isEqualTo(only.path().toString());
             assertThat(named.topics())
                     .singleElement()
                     .satisfies(row -> assertThat(row.partitions())
