@@ -95,7 +95,7 @@ final class Caretaker {
                 List<QuorumQuery.ReplicaLoad> replicas = process.hosts().stream()
                         .map(host -> new QuorumQuery.ReplicaLoad(
                                 host.id(),
-                                sizes.computeIfAbsent(host.id(), first -> (long) chance.between(1, 20) << 30),
+                                sizes.computeIfAbsent(host.id(), first -> inventSize()),
                                 sizes.get(host.id()) >> 10,
                                 0))
                         .toList();
@@ -113,6 +113,11 @@ final class Caretaker {
             }
         }
         balancer.due(image, now, new WallTime(sim.wallMs())).forEach(quorum::submit);
+    }
+
+    /** The simulated disks are tiny, so only the replicas that count as empty can be rebuilt on them. */
+    private long inventSize() {
+        return sim.hasDisks() && !chance.oneIn(3) ? 0 : (long) chance.between(1, 20) << 30;
     }
 
     private void act(ClusterImage image, List<Deletion> hidden) {

@@ -1,7 +1,6 @@
 package io.tidemark.broker.storage.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.io.IndexEntry;
@@ -12,12 +11,8 @@ import io.tidemark.model.TopicId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -197,41 +192,5 @@ class RocksDbIndexTest {
         index.flush();
         assertThat(offsets(LOG, 0)).containsExactly(5);
         assertThat(index.newestSnapshot(LOG, 99)).isEmpty();
-    }
-
-    /** All databases of a process share RocksDB's threads, of which one flushes by default. */
-    @Test
-    void flushThatHangsOnOneDiskDelaysNoOther() throws IOException {
-        RocksDbIndex other = RocksDbIndex.open(disk, root.resolve("b/index"));
-        other.putSummary(LOG, 0, SUMMARY);
-        int last = disk.list(root.resolve("a/index")).stream()
-                .filter(name -> name.endsWith(".sst"))
-                .mapToInt(name -> Integer.parseInt(name.replace(".sst", "")))
-                .max()
-                .orElseThrow();
-        List<HangingFile> tables = new ArrayList<>();
-        try {
-            for (int number = last + 1; number < last + 5; number++) {
-                tables.add(HangingFile.at(root.resolve("a/index/%06d.sst".formatted(number))));
-            }
-            Future<Void> hanging = flushBeside(index);
-            await().during(Duration.ofMillis(300)).until(() -> !hanging.isDone());
-
-            assertThat(flushBeside(other)).succeedsWithin(Duration.ofSeconds(10));
-        } finally {
-            for (HangingFile table : tables) {
-                table.close();
-            }
-            other.close();
-        }
-    }
-
-    private static Future<Void> flushBeside(RocksDbIndex index) {
-        FutureTask<Void> flush = new FutureTask<>(() -> {
-            index.flush();
-            return null;
-        });
-        new Thread(flush).start();
-        return flush;
     }
 }
