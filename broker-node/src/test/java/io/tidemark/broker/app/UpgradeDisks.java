@@ -40,7 +40,6 @@ final class UpgradeDisks implements AutoCloseable {
         this.identity = Files.readString(first.resolve(DirectoryIdentity.FILE));
     }
 
-    /** Leaves the broker down. */
     void secondIsRefused() throws Exception {
         restartWithBoth();
         assertThat(broker.waitFor(ProcessCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS))
@@ -48,9 +47,10 @@ final class UpgradeDisks implements AutoCloseable {
         assertThat(broker.exitValue()).isOne();
         assertThat(output).content().contains("several or cordoned log.dirs", "tidemark.metadata.level=4");
         assertUnchanged();
+        cluster.succeeds("start " + BROKER);
     }
 
-    /** Adds the disk, and moves all logs of the broker to it. */
+    /** Adds the disk, and moves the logs of the clients' topics to it. */
     void secondTakesOver(Upgrade upgrade) throws Exception {
         assertUnchanged();
         restartWithBoth();
@@ -82,13 +82,17 @@ final class UpgradeDisks implements AutoCloseable {
     }
 
     private static Set<TopicPartition> logsIn(Path directory, Admin admin) throws Exception {
-        return admin.describeLogDirs(List.of(BROKER))
+        return admin
+                .describeLogDirs(List.of(BROKER))
                 .allDescriptions()
                 .get()
                 .get(BROKER)
                 .get(directory.toString())
                 .replicaInfos()
-                .keySet();
+                .keySet()
+                .stream()
+                .filter(log -> !log.topic().startsWith("__"))
+                .collect(Collectors.toSet());
     }
 
     /** The inventory stays as it is, because the scripts of the release read it too. */

@@ -108,15 +108,15 @@ class UpgradeTest {
                 queues.seek(UpgradeLoad.PLAIN, 0);
                 assertThat(queues.workOff(UpgradeLoad.PLAIN, 1).get(0).offset()).isZero();
                 erasure.awaitRemoval();
+                load.whilePaused(upgrade::checkReplicas);
                 OwnAdmin own = new OwnAdmin(upgrade.admin);
                 assertThat(own.describe(OwnResource.BALANCE).get()).contains("\"mode\":\"advise\"");
                 upgrade.admin
-                        .createTopics(List.of(new NewTopic("erased", 1, (short) 1)))
+                        .createTopics(List.of(new NewTopic("short-lived", 1, (short) 1)))
                         .all()
                         .get();
-                upgrade.admin.deleteTopics(List.of("erased")).all().get();
+                upgrade.admin.deleteTopics(List.of("short-lived")).all().get();
                 assertThat(own.describe(OwnResource.DELETED).get()).isEqualTo("[]");
-                load.whilePaused(upgrade::checkReplicas);
                 assertThat(load.acked(UpgradeLoad.PLAIN)).hasSizeGreaterThan(1000);
                 disks.secondTakesOver(upgrade);
                 load.awaitProgress();
