@@ -185,23 +185,23 @@ class CommandsTest {
 
     @Test
     void lagSkipsMarkersAndAbortedRecordsButNotOpenOnes() throws Exception {
-        cluster.createTopic("ledger");
-        run(0, "group seek auditors --to start -t ledger --yes");
+        cluster.createTopic("vaults");
+        run(0, "group seek auditors --to start -t vaults --yes");
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "ledger"),
+                Map.of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "vaults"),
                 new StringSerializer(),
                 new StringSerializer())) {
             producer.initTransactions();
             producer.beginTransaction();
-            producer.send(new ProducerRecord<>("ledger", 0, System.currentTimeMillis() - 600_000, "k", "v"))
+            producer.send(new ProducerRecord<>("vaults", 0, System.currentTimeMillis() - 600_000, "k", "v"))
                     .get();
             assertThat(run(0, "group lag auditors").out)
-                    .containsPattern("ledger +0 +0 +1 +1 +6\\d\\d .*open transaction");
+                    .containsPattern("vaults +0 +0 +1 +1 +6\\d\\d .*open transaction");
             producer.abortTransaction();
         }
         Awaitility.await()
                 .untilAsserted(() -> assertThat(run(0, "group lag auditors").out)
-                        .containsPattern("ledger +0 +0 +2 +0 +0")
+                        .containsPattern("vaults +0 +0 +2 +0 +0")
                         .doesNotContain("no members"));
     }
 
