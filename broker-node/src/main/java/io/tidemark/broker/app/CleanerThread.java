@@ -199,9 +199,10 @@ final class CleanerThread implements Cleaner.Host {
         return image.get().level() >= MetadataLevel.SETTLED_OFFSETS;
     }
 
-    /** Returns the value that a request has set, or else that of the file. Earlier versions stored values unchecked. */
+    /** Returns the value that a request has set, or else that of the file. */
     private double setting(String key, double ofFile) {
-        String value = BrokerKeys.value(image.get(), brokerId, key);
-        return value != null && BrokerKeys.legal(key, value) ? Double.parseDouble(value) : ofFile;
+        return BrokerKeys.legalValue(image.get(), brokerId, key)
+                .map(Double::parseDouble)
+                .orElse(ofFile);
     }
 }

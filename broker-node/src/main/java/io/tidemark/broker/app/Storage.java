@@ -256,7 +256,7 @@ final class Storage implements Part {
                         found.previousBrokerEpoch() >= 0 && !found.logs().isEmpty());
     }
 
-    /** What the start has found. A directory that has failed since is reported afterwards. */
+    /** Returns the directories as the start has found them. A directory that has failed since is reported afterwards. */
     DiskReport.All found() {
         List<DiskReport> found = drives.stream()
                 .map(Drive::directory)

@@ -73,7 +73,7 @@ public final class DiskKeeper {
             Supplier<Removal> unassigned,
             Consumer<String> fatal) {}
 
-    /** What a round began with. */
+    /** The inputs of one round. */
     private record Round(
             ClusterImage image,
             BrokerDisks disks,
@@ -151,10 +151,8 @@ public final class DiskKeeper {
         return DiskConfig.cordons(setting(DiskConfig.CORDONED, config.cordoned()), directory);
     }
 
-    /** Earlier versions stored values unchecked. */
     private String setting(String key, Object ofFile) {
-        String value = BrokerKeys.value(ports.newest.get(), ports.brokerId, key);
-        return value != null && BrokerKeys.legal(key, value) ? value : ofFile.toString();
+        return BrokerKeys.legalValue(ports.newest.get(), ports.brokerId, key).orElseGet(ofFile::toString);
     }
 
     ClusterImage image() {
@@ -266,7 +264,8 @@ public final class DiskKeeper {
         if (stopped) {
             return CompletableFuture.completedFuture(null);
         } else if (!unsure && sites.isEmpty() && after.disks().equals(round.disks.disks())) {
-            return settle(round, seen);
+            settle(round, seen);
+            return CompletableFuture.completedFuture(null);
         }
         round.look.serving().values().forEach(ports.partitions.directories()::add);
         List<String> news = DriveStates.news(round.look, round.disks, after);
@@ -294,7 +293,7 @@ public final class DiskKeeper {
                         ports.thread);
     }
 
-    private CompletionStage<Void> settle(Round round, Map<PartitionId, Sighting> seen) {
+    private void settle(Round round, Map<PartitionId, Sighting> seen) {
         states.confirm(round.look, round.disks);
         round.look
                 .serving()
@@ -312,7 +311,6 @@ public final class DiskKeeper {
             moves.next(seen, round.look.serving(), ports.clock.now().ms())
                     .ifPresent(id -> begin(id, round.disks.site(id), round.look));
         }
-        return CompletableFuture.completedFuture(null);
     }
 
     private void even(Round round, Map<PartitionId, Sighting> seen) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 public interface Drive {
     Path path();
 
-    /** What was opened here last, also if it has failed since; null if nothing could be opened. */
+    /** Returns the last directory that was opened here, also a failed one; null if there is none. */
     LogDirectory directory();
 
     /** Why it is offline, or was so last. */

@@ -41,7 +41,7 @@ final class Read extends Work {
     private long offset;
     /** Why the records could not be loaded into memory; null if nothing went wrong. */
     private Throwable coldProblem;
-    /** Where the log was when a reader thread began. A problem there says nothing about the target of a move. */
+    /** The log's directory when a reader thread began. A problem there says nothing about the target of a move. */
     private LogDirectory readIn;
 
     /** Reads at most {@code maxBytes}, or one larger batch if {@code atLeastOneBatch} is set. */

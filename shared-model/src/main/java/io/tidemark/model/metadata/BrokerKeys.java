@@ -10,6 +10,7 @@ import io.tidemark.config.Keys;
 import io.tidemark.config.KnownKeys;
 import io.tidemark.model.WholeNumbers;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -105,6 +106,11 @@ public final class BrokerKeys {
     public static String value(ClusterImage image, int brokerId, String key) {
         String own = image.configs(ConfigResource.broker(brokerId)).get(key);
         return own != null ? own : image.configs(ConfigResource.CLUSTER_DEFAULT).get(key);
+    }
+
+    /** Like {@link #value}, but leaves out an illegal value: earlier versions stored values unchecked. */
+    public static Optional<String> legalValue(ClusterImage image, int brokerId, String key) {
+        return Optional.ofNullable(value(image, brokerId, key)).filter(value -> legal(key, value));
     }
 
     private static boolean parses(String value, Function<String, ?> parser) {

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 /** Chooses the directories of one broker's new replicas: where most room is left (D4). Lives for one decision. */
 public final class DiskChoice {
-    /** What a replica is taken to need until its disk shows it. */
+    /** A new replica counts as this large until its disk shows its size. */
     private static final long NEW_REPLICA_BYTES = 1L << 30;
 
     private static final long NEW_FOR_MS = 3_600_000;

@@ -3,7 +3,7 @@ package io.tidemark.model.metadata;
 import java.util.List;
 
 /**
- * What a broker tells of one data directory. The evidence counts only in a {@link QuorumCommand.RegisterBroker}, which
+ * A broker's report of one data directory. The evidence counts only in a {@link QuorumCommand.RegisterBroker}, which
  * explains it.
  *
  * @param logs all its logs if the directory has just been opened; else none

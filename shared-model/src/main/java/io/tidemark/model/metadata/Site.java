@@ -1,7 +1,7 @@
 package io.tidemark.model.metadata;
 
 /**
- * Where a broker keeps one replica. Only the log there counts (D2).
+ * The directory of one replica on its broker. Only the log there counts (D2).
  *
  * @param directory the id of a data directory
  * @param target the id of the directory that the log moves to, and may have reached (D9); "" without a move

@@ -175,8 +175,7 @@ final class Checkpoints {
     private static void lower(Map<LogName, Long> offsets, OffsetCheckpoint file, LogName name, long most)
             throws IOException {
         if (offsets.getOrDefault(name, 0L) > most) {
-            offsets.put(name, most);
-            file.write(offsets);
+            set(offsets, file, name, most);
         }
     }
 

@@ -100,7 +100,7 @@ public final class LogDirectory {
                         .toList());
     }
 
-    /** What the recovery has found. */
+    /** Returns the report of the recovery. */
     public DiskReport found() {
         return found;
     }
