@@ -28,6 +28,9 @@ import java.util.function.Consumer;
 public final class LogMove {
     private static final int STEP_BYTES = 1 << 20;
 
+    /** Syncs beside appends shorten the pause, but a fast producer would outrun each of them. */
+    private static final int MOST_EARLY_SYNCS = 3;
+
     private enum Phase {
         COPYING,
         PAUSED,
@@ -51,6 +54,8 @@ public final class LogMove {
     private LogDirectory busy;
 
     private MonoTime pausedAt;
+    private int earlySyncs;
+    private boolean discarded;
 
     LogMove(OpenPartition partition, DamageWatch damage, LogDirectory target, Runnable ended) {
         this.partition = partition;
@@ -132,10 +137,12 @@ public final class LogMove {
     }
 
     private void completeIfNear() {
-        if (copy().leftBytes() < portion()) {
+        if (copy().leftBytes() >= portion()) {
+            copySome();
+        } else if (earlySyncs++ < MOST_EARLY_SYNCS) {
             step(transfer.complete(partition.highWatermark()), () -> inTurn(this::pauseIfNear));
         } else {
-            copySome();
+            pauseIfNear();
         }
     }
 
@@ -186,7 +193,7 @@ public final class LogMove {
             target.fail(problem);
         }
         if (hasEnded()) {
-            transfer.discard();
+            discard();
         } else if (problem == null) {
             then.run();
         } else {
@@ -212,12 +219,20 @@ public final class LogMove {
         if (phase == Phase.COPYING || phase == Phase.PAUSED) {
             if (busy != null) {
                 target.logs().leaves(transfer.claim());
-            } else if (transfer != null) {
-                transfer.discard();
+            }
+            if (transfer != null && (busy == null || copy().giveUp())) {
+                discard();
             }
             end();
         }
         return hasEnded();
+    }
+
+    private void discard() {
+        if (!discarded) {
+            discarded = true;
+            transfer.discard();
+        }
     }
 
     private void end() {

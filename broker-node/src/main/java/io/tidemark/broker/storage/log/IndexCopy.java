@@ -1,7 +1,5 @@
 package io.tidemark.broker.storage.log;
 
-import static io.tidemark.broker.storage.log.CopySourceException.reading;
-
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.SegmentSummary;
@@ -17,19 +15,21 @@ final class IndexCopy {
     private final PartitionId id;
     private final OffsetIndex source;
     private final OffsetIndex target;
+    private final SourceReads reads;
     private long abortedTo;
 
-    IndexCopy(PartitionId id, OffsetIndex source, OffsetIndex target) {
+    IndexCopy(PartitionId id, OffsetIndex source, OffsetIndex target, SourceReads reads) {
         this.id = id;
         this.source = source;
         this.target = target;
+        this.reads = reads;
     }
 
     /** May be repeated for a segment that grows. */
     void segment(long base, long end) throws IOException {
         // Read first, because a summary vouches for the entries.
-        Optional<SegmentSummary> summary = reading(() -> source.summary(id, base));
-        target.put(id, base, reading(() -> source.entries(id, base)));
+        Optional<SegmentSummary> summary = reads.run(() -> source.summary(id, base));
+        target.put(id, base, reads.run(() -> source.entries(id, base)));
         if (summary.isPresent()) {
             target.putSummary(id, base, summary.get());
         }
@@ -43,12 +43,14 @@ final class IndexCopy {
     }
 
     private OffsetIndex.Snapshot snapshot(long most) throws IOException {
-        return most < 0 ? null : reading(() -> source.newestSnapshot(id, most)).orElse(null);
+        return most < 0
+                ? null
+                : reads.run(() -> source.newestSnapshot(id, most)).orElse(null);
     }
 
     private void aborted() throws IOException {
         while (true) {
-            List<AbortedTransaction> page = reading(() -> source.aborted(id, abortedTo, Long.MAX_VALUE, PAGE));
+            List<AbortedTransaction> page = reads.run(() -> source.aborted(id, abortedTo, Long.MAX_VALUE, PAGE));
             if (page.isEmpty()) {
                 return;
             }

@@ -1,10 +1,9 @@
 package io.tidemark.broker.storage.log;
 
-import static io.tidemark.broker.storage.log.CopySourceException.reading;
-
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.broker.storage.io.LogChangedException;
+import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.model.Check;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +31,7 @@ public final class LogCopy {
     private final SegmentLog log;
     private final SegmentList segments;
     private final LogReader reader;
+    private final SourceReads reads = new SourceReads();
     private final IndexCopy index;
     private final Disk disk;
     private final Path folder;
@@ -51,11 +51,11 @@ public final class LogCopy {
     private volatile long offset;
     private volatile long bytes;
 
-    LogCopy(SegmentLog log, LogReader reader, IndexCopy index, Disk disk, Path folder) {
+    LogCopy(SegmentLog log, LogReader reader, OffsetIndex from, OffsetIndex to, Disk disk, Path folder) {
         this.log = log;
         this.segments = log.segments();
         this.reader = reader;
-        this.index = index;
+        this.index = new IndexCopy(log.id(), from, to, reads);
         this.disk = disk;
         this.folder = folder;
         this.began = version();
@@ -92,6 +92,14 @@ public final class LogCopy {
     /** Returns a step after which the copy has all that the log has now, durably. It must be run. */
     public Gate.Action rest() {
         return step(Long.MAX_VALUE, true);
+    }
+
+    /**
+     * Makes the running step fail at a read of the original. Returns true if it is in such a read: then it touches the copy
+     * no more, and nobody needs to wait for it.
+     */
+    public boolean giveUp() {
+        return reads.giveUp();
     }
 
     private Gate.Action step(long most, boolean whole) {
@@ -145,10 +153,11 @@ public final class LogCopy {
             bases.add(base);
             namesChanged = true;
         }
-        int end = reading(() -> checkedEnd(piece, most));
+        int end = reads.run(() -> checkedEnd(piece, most));
         ByteBuffer buffer = ByteBuffer.allocate(Math.min(BatchScanner.BULK, end - position));
         while (position < end) {
-            int length = reading(() -> read(piece, buffer.clear().limit(Math.min(buffer.capacity(), end - position))));
+            int length =
+                    reads.run(() -> read(piece, buffer.clear().limit(Math.min(buffer.capacity(), end - position))));
             out.write(new ByteBuffer[] {buffer.flip()}, position);
             position += length;
             bytes = bytes + length;
@@ -191,7 +200,7 @@ public final class LogCopy {
     }
 
     private void finish() throws IOException {
-        Map<String, byte[]> wanted = reading(this::readSmallFiles);
+        Map<String, byte[]> wanted = reads.run(this::readSmallFiles);
         for (String name : List.copyOf(smallFiles.keySet())) {
             if (!wanted.containsKey(name)) {
                 disk.delete(folder.resolve(name));

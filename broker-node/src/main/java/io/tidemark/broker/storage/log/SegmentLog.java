@@ -587,7 +587,7 @@ public final class SegmentLog {
 
     /** Begins a copy in an empty folder of another data directory. */
     public LogCopy copyTo(Disk disk, Path folder, OffsetIndex target) {
-        return new LogCopy(this, reader, new IndexCopy(id, index, target), disk, folder);
+        return new LogCopy(this, reader, index, target, disk, folder);
     }
 
     SegmentList segments() {

@@ -1,0 +1,150 @@
+package io.tidemark.broker.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.reflect.Reflection;
+import io.tidemark.broker.core.replica.BrokerView;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.traffic.ReplicationQuotas;
+import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.DiskRoom;
+import io.tidemark.broker.storage.directory.LogDirectories;
+import io.tidemark.broker.storage.directory.LogDirectory;
+import io.tidemark.broker.storage.directory.SpareFolder;
+import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.MemoryOffsetIndex;
+import io.tidemark.broker.storage.log.SimDisk;
+import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.PartitionState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** D9 on one loop: a move beside a fast producer, and away from a disk that hangs. */
+@Tag("core")
+class LogMoveTest {
+    private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);
+
+    private final SimDisk disk = new SimDisk(new Random(1));
+    private final OffsetIndex targetIndex = new MemoryOffsetIndex();
+    private final Deque<Runnable> diskWork = new ArrayDeque<>();
+    private final List<String> answers = new ArrayList<>();
+
+    /** What happens while a step that syncs the copy reads the index of the source. */
+    private Runnable duringSync = () -> {};
+
+    private LogDirectory source;
+    private LogDirectory target;
+    private PartitionLoop loop;
+    private PartitionHost host;
+    private long nowMs;
+
+    @BeforeEach
+    void leadOnePartition() throws IOException {
+        OffsetIndex index = new MemoryOffsetIndex();
+        source = open("source", Reflection.newProxy(OffsetIndex.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("entries")) {
+                duringSync.run();
+            }
+            return method.invoke(index, arguments);
+        }));
+        target = open("target", targetIndex);
+        LogDirectories forNewLogs = new LogDirectories(List.of(source), false);
+        loop = new PartitionLoop(
+                0,
+                1,
+                () -> new MonoTime(nowMs),
+                new PartitionPorts(forNewLogs, Runnable::run, null, new NotedFailures(), new ReplicationQuotas()));
+        loop.wire(new Partitions(List.of(loop)), new NoFetchers());
+        TopicSettings settings = TopicSettings.defaults(LogSettings.DEFAULTS);
+        host = loop.create(ID, new LogName("t", 0), settings, ReplicaSettings.defaults(1));
+        turns(5);
+        host.metadata(
+                new ReplicaEvent.MetadataChanged(
+                        PartitionState.created(ID, List.of(1), List.of(1), 1),
+                        Map.of(1, new BrokerView(1, 1, true)),
+                        1),
+                settings);
+        write(1);
+    }
+
+    private LogDirectory open(String name, OffsetIndex index) throws IOException {
+        Path root = Path.of("/" + name);
+        disk.createDirectory(root);
+        DataDirectory files = DataDirectory.open(disk, root, index, "boot", "run");
+        files.startLoading();
+        LogDirectory directory = new LogDirectory(
+                name,
+                files,
+                new DiskRoom(0),
+                new LogDirectory.Workers(diskWork::add, Runnable::run, Runnable::run, Runnable::run),
+                (log, problem) -> {});
+        directory.recovered(1, List.of(), false);
+        return directory;
+    }
+
+    private void turns(int count) {
+        for (int i = 0; i < count; i++) {
+            loop.runOnce(new MonoTime(++nowMs));
+            if (!diskWork.isEmpty()) {
+                diskWork.remove().run();
+            }
+        }
+    }
+
+    /** Writes at least that many bytes. */
+    private void write(int bytes) {
+        for (long end = host.sizeInBytes() + bytes; host.sizeInBytes() < end; turns(5)) {
+            host.writes().produce(new WrittenBatch(1_000, 0, answers), (short) -1, Long.MAX_VALUE);
+        }
+    }
+
+    @Test
+    void moveEndsAlthoughMoreThanAMebibyteArrivesDuringEachSync() {
+        duringSync = () -> write(host.paused() ? 0 : 1_100_000);
+
+        host.moveTo(target, "1", () -> {});
+        turns(60);
+
+        assertThat(host.directory()).isSameAs(target);
+        assertThat(host.log().logEndOffset()).isEqualTo(1_000L * answers.size());
+        assertThat(host.sizeInBytes()).isGreaterThan(1_100_000);
+    }
+
+    /** D8 needs the target for the new replica, and the read may never return. */
+    @Test
+    void sourceThatHangsDoesNotHoldTheTarget() throws IOException {
+        List<Boolean> free = new ArrayList<>();
+        duringSync = () -> {
+            free.add(target.isFreeFor(ID));
+            source.fail(new IOException("a call hangs"));
+            loop.dropOffline();
+            turns(10);
+            free.add(target.isFreeFor(ID));
+        };
+
+        host.moveTo(target, "1", () -> {});
+        turns(60);
+
+        assertThat(free).containsExactly(false, true);
+        assertThat(target.failure()).isNull();
+        assertThat(targetIndex.entries(ID, 0)).isEmpty();
+        assertThat(SpareFolder.list(disk, target.path())).isEmpty();
+    }
+}
