@@ -57,7 +57,7 @@ record_classes() {
 # Runs a node in the directory $1, and records its classes in the file $2; the other arguments are those of
 # record_classes.
 run_node() {
-  local home=$1 archive=$2 port=$((20000 + RANDOM % 9000)) node record=("-XX:ArchiveClassesAtExit=$2") of_node=()
+  local home=$1 archive=$2 port=$((20000 + RANDOM % 9000)) node record=("-XX:ArchiveClassesAtExit=$2") of_node=() of_client=()
   # Cached machine code could crash on another processor, where an image runs.
   [[ $JAVA_MAJOR -lt 25 ]] || record=("-XX:AOTCacheOutput=$archive" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
   shift 2
@@ -73,9 +73,10 @@ run_node() {
     [[ $3 != *broker* ]] || echo "listeners=PLAINTEXT://127.0.0.1:$port"
     echo "health.port=0"
     [[ $3 != *broker* ]] || echo "console.port=0"
-    [[ $1 != cli ]] || printf '%s\n' offsets.topic.replication.factor=1 offsets.topic.num.partitions=1
+    [[ $1 == controller ]] || printf '%s\n' offsets.topic.replication.factor=1 offsets.topic.num.partitions=1
   } >"$home/node.properties"
   [[ $1 == cli ]] || of_node=("${record[@]}")
+  [[ $1 != cli ]] || of_client=("${record[@]}")
   jvm_options "${1/cli/broker}" "$home/logs"
   local arguments=("$home/node.properties")
   if [[ $1 == controller ]]; then
@@ -90,9 +91,10 @@ run_node() {
   is_trained() { grep -qrs "$1" "$2" || ! kill -0 "$3" 2>/dev/null; }
   # Long enough for a busy machine, for example if several nodes are installed at once.
   if wait_for 180 is_trained "$4" "$home/logs" "$node"; then
-    if [[ $1 == cli ]]; then
+    # A broker needs clients too, or its event loops would stand still to load the classes for its first records.
+    if [[ $1 != controller ]]; then
       client_options
-      "$JAVA" "${CLIENT_OPTIONS[@]}" "${record[@]}" -cp "$CLASS_PATH" io.tidemark.cli.RehearsalMain "127.0.0.1:$port" \
+      "$JAVA" "${CLIENT_OPTIONS[@]}" "${of_client[@]}" -cp "$CLASS_PATH" io.tidemark.cli.RehearsalMain "127.0.0.1:$port" \
         >>"$home/logs/out" 2>&1 || rm -f "$archive"
     fi
     ! kill -TERM "$node" 2>/dev/null || wait "$node" || true
