@@ -230,6 +230,7 @@ final class ExplanationText {
             case BELOW_MARK -> "it has not reached the high watermark " + why.highWatermark();
             case BELOW_EPOCH_START ->
                 "it has not reached " + why.leadership().epochStart() + ", where this leader epoch starts";
+            case ON_TRIAL -> "the balancer moves the partition here; it joins once it has kept up for 5 to 15 s";
             case KEEPS_DELETED ->
                 "it has not stored the new log start offset yet, after records were deleted by request";
             case REFUSED -> "the controllers refused it; next attempt in " + time(follower.retryInMs());

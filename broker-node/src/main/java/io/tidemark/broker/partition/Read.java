@@ -250,7 +250,9 @@ final class Read extends Work {
     private ReplicationQuota quotaFor(ReadVerdict.Allowed allowed) {
         if (allowed.mayWait()
                 && fetch instanceof Fetch.OfFollower follower
-                && partition.replica().paces(follower.replicaId(), offset)) {
+                && partition
+                        .replica()
+                        .paces(follower.replicaId(), offset, partition.loop().now())) {
             return partition.loop().ports().quotas().movesOut();
         }
         return allowed.mayWait()

@@ -142,6 +142,8 @@ public record Explanation(
         BELOW_EPOCH_START,
         /** After a crash its log could start with records that a client was told are deleted (R2.13). */
         KEEPS_DELETED,
+        /** The balancer moves the partition to it, and it must keep up for a while first (R7.114). */
+        ON_TRIAL,
         /** The controllers refused it; it is proposed again later (O21). */
         REFUSED,
         /** The change that adds it is in flight. */

@@ -36,6 +36,7 @@ final class LeaderState {
     private IsrState isr;
     private final SlowReplicas slow;
     private final LogComparison comparison;
+    private final MoveTrial trial;
 
     /** Null unless this leader wants to give up its leadership. */
     private HandOver handOver;
@@ -55,6 +56,7 @@ final class LeaderState {
         this.deletedTo = log.logStart();
         this.isr = new IsrState.Committed(partition.isr());
         this.comparison = new LogComparison(this);
+        this.trial = new MoveTrial(this);
     }
 
     /**
@@ -177,6 +179,10 @@ final class LeaderState {
         return slow;
     }
 
+    MoveTrial trial() {
+        return trial;
+    }
+
     /** Null unless this leader has found itself slow in the present partition epoch (B25). */
     HandOver handOver() {
         return handOver;
@@ -246,6 +252,7 @@ final class LeaderState {
      */
     private boolean waitsToJoin(FollowerProgress follower, long nowMs) {
         return !slow.keepsOut(follower.id)
+                && !trial.keepsOut(follower.id)
                 && caughtUp(follower, nowMs)
                 && JoinRules.eligible(brokers.get(follower.id), follower);
     }
@@ -255,7 +262,7 @@ final class LeaderState {
         if (slow.keepsOut(follower.id)) {
             return slow.absence(follower.id);
         }
-        return JoinRules.obstacle(
+        Explanation.Absence obstacle = JoinRules.obstacle(
                 brokers.get(follower.id),
                 follower,
                 log.highWatermark(),
@@ -264,5 +271,8 @@ final class LeaderState {
                 settings.lagTimeMaxMs(),
                 refusals,
                 nowMs);
+        return obstacle == Explanation.Absence.NONE && trial.keepsOut(follower.id)
+                ? Explanation.Absence.ON_TRIAL
+                : obstacle;
     }
 }

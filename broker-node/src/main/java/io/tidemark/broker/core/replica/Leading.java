@@ -71,6 +71,7 @@ final class Leading {
         LeaderState leader = new LeaderState(settings, log, state, brokers);
         leader.adoptFollowers(before == null ? null : before.leader, nowMs);
         leader.comparison().begin(nowMs);
+        leader.trial().review();
         Leading leading = new Leading(leader, watchers, index, nowMs);
         log.epochs(log.epochs().assign(leader.leaderEpoch(), leader.epochStart()));
         effects.add(new Effect.PersistEpochs(log.epochs()));
@@ -161,6 +162,7 @@ final class Leading {
         leader.comparison().review(nowMs);
         proposals.proposeLongerLog(nowMs, effects);
         leader.reviewSlow(nowMs);
+        leader.trial().review();
         watch.membersChanged(nowMs);
 
         // Deletions no longer wait for a replica whose broker has gone (R3.26).
@@ -237,11 +239,13 @@ final class Leading {
                 reviewBound(effects);
             }
             deletions.answerReached(effects);
+            leader.trial().observe(nowMs);
             proposals.proposeJoiners(nowMs, effects);
             if (follower.end() != before) {
                 watch.observe(nowMs);
                 proposals.proposeHandOver(nowMs, effects);
                 mark.advance(nowMs, effects);
+                leader.trial().observe(nowMs);
             }
         }
         return reads.allowed(fetch);
@@ -254,6 +258,11 @@ final class Leading {
         if (log.bound().offset() != before) {
             watchers.newsForFollowers(effects);
         }
+    }
+
+    /** R4.13. */
+    boolean keepsUp(int follower, long nowMs) {
+        return leader.caughtUp(leader.followers().get(follower), nowMs);
     }
 
     ReadVerdict consumerFetch(Fetch.OfConsumer fetch, long nowMs) {
@@ -311,6 +320,7 @@ final class Leading {
         watch.tick(lateMs, nowMs);
         leader.wasLate(lateMs, nowMs);
         leader.reviewSlow(nowMs);
+        leader.trial().observe(nowMs);
         proposals.proposeShrink(nowMs, effects);
         proposals.proposeHandOver(nowMs, effects);
         proposals.resend(nowMs, effects);
@@ -327,7 +337,8 @@ final class Leading {
         long slow = Math.min(watch.nextDeadlineMs(), Math.min(leader.slow().nextDeadlineMs(), leader.handOverEndsMs()));
         long changes =
                 Math.min(proposals.nextDeadlineMs(nowMs), leader.comparison().nextDeadlineMs());
-        return Math.min(Math.min(waiters, slow), changes);
+        return Math.min(
+                Math.min(waiters, slow), Math.min(changes, leader.trial().nextDeadlineMs()));
     }
 
     /**

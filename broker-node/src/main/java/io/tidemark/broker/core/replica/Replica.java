@@ -384,8 +384,11 @@ public final class Replica {
     }
 
     /** R7.112: like {@link #fetchIsPaced}, as the leader sees it. */
-    public boolean paces(int follower, long offset) {
-        return state.isMovingTo(follower) && offset < log.highWatermark();
+    public boolean paces(int follower, long offset, MonoTime now) {
+        return leading != null
+                && state.isMovingTo(follower)
+                && offset < log.highWatermark()
+                && !leading.keepsUp(follower, now.ms());
     }
 
     /** When a delayed fetch becomes due, {@link Long#MAX_VALUE} if none is delayed. */

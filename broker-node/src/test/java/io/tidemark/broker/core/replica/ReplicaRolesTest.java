@@ -96,14 +96,15 @@ class ReplicaRolesTest {
                         new Placing(false, MoveReason.RETIRE))));
         Replica leader = world.at(1).replica;
         assertThat(world.at(3).replica.fetchIsPaced()).isTrue();
-        assertThat(leader.paces(3, 3)).isTrue();
-        assertThat(leader.paces(2, 3)).isFalse();
+        assertThat(leader.paces(3, 3, new MonoTime(world.now))).isTrue();
+        assertThat(leader.paces(2, 3, new MonoTime(world.now))).isFalse();
 
         world.fetch(3);
 
         assertThat(world.at(3).replica.fetchMayWait()).as("outside the ISR").isTrue();
         assertThat(world.at(3).replica.fetchIsPaced()).isFalse();
-        assertThat(leader.paces(3, leader.highWatermark())).isFalse();
+        assertThat(leader.paces(3, leader.highWatermark(), new MonoTime(world.now)))
+                .isFalse();
     }
 
     @Test

@@ -8,7 +8,10 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Floor;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand.IsrProposal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +47,7 @@ class SlowReplicasTest {
 
     private Replica leader;
     private int minIsr = 2;
+    private boolean moving;
     private int slowMs = 100;
     private int offsets = 1;
     private int nowMs;
@@ -76,6 +81,22 @@ class SlowReplicasTest {
                 Floor.NONE,
                 List.of(),
                 minIsr);
+        if (moving) {
+            state = state.with(new MetadataRecord.PartitionChanged(
+                    ID,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    List.of(4),
+                    List.of(3),
+                    null,
+                    null,
+                    false,
+                    new Placing(false, MoveReason.EVEN)));
+        }
         step(new ReplicaEvent.MetadataChanged(state, Map.copyOf(brokers), partitionEpoch));
     }
 
@@ -448,5 +469,66 @@ class SlowReplicasTest {
         commit(1, 2, List.of(1, 2));
         run(40_000);
         assertThat(changes).isEmpty();
+    }
+
+    /** The balancer moves the replica of broker 3 to broker 4, whose copy takes 100 ms. */
+    private void startMove() {
+        start("", "", "");
+        brokers.put(4, new BrokerView(4, 4, true, ""));
+        sessions.put(4, new SessionClock());
+        moving = true;
+        commit(1, 0, List.of(1, 2, 3));
+        stall(4, 100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // seconds for which the target stutters, and after which it joins
+        "0, 5",
+        "3, 8",
+        "20, 25",
+        "28, 30"
+    })
+    void targetOfAMoveDelaysNobodyUntilItHasKeptUp(int stutters, int joins) {
+        startMove();
+        for (int second = 0; second < stutters; second++) {
+            run(900);
+            stall(4, 100);
+            assertThat(leader.logEnd() - leader.highWatermark()).isLessThan(2);
+            assertThat(leader.paces(4, reached[4], new MonoTime(nowMs))).isFalse();
+        }
+        run(1_000 * (joins - stutters) + (int) MoveTrial.extraMs(ID) - 50);
+        assertThat(changes).isEmpty();
+        assertThat(leader.explain(new MonoTime(nowMs)).leadership().followers())
+                .filteredOn(follower -> follower.broker() == 4)
+                .extracting(Explanation.Follower::absence)
+                .containsExactly(Explanation.Absence.ON_TRIAL);
+        run(100);
+        assertThat(changes).containsExactly("[1, 2, 3, 4]");
+    }
+
+    @Test
+    void targetOfAMoveJoinsAtOnceIfNobodyWrites() {
+        offsets = 0;
+        startMove();
+        run(1);
+        assertThat(changes).containsExactly("[1, 2, 3, 4]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void targetOfAMoveJoinsAtOnceIfAnotherReplicaGoes(int gone) {
+        startMove();
+        run(1_000);
+        brokers.put(gone, new BrokerView(gone, gone, false, ""));
+        commit(1, 0, List.of(1, 5 - gone));
+        run(10);
+        assertThat(changes).containsExactly(List.of(1, 5 - gone, 4).toString());
+    }
+
+    @Test
+    void trialsOfOneTopicEndAtDifferentTimes() {
+        assertThat(IntStream.range(0, 8).mapToObj(n -> MoveTrial.extraMs(new PartitionId(ID.topicId(), n)) / 500))
+                .doesNotHaveDuplicates();
     }
 }

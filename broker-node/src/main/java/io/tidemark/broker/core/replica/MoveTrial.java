@@ -1,0 +1,104 @@
+package io.tidemark.broker.core.replica;
+
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.PartitionState;
+
+/**
+ * Keeps the target of a balancer's move out of the ISR until it has kept up for a while (R7.114). A broker that has just
+ * started, or is busy with copies, would else delay every acknowledgement. Times are monotonic milliseconds.
+ */
+final class MoveTrial {
+    private static final long KEEP_UP_MS = 5_000;
+
+    /** Trials that begin together end up to this far apart, so that the target gets its leaderships one by one. */
+    private static final long SPREAD_MS = 10_000;
+
+    /** The golden section of the spread, which keeps the partitions of a topic farthest apart. */
+    private static final long STRIDE_MS = 6_181;
+
+    private static final int NOBODY = -1;
+    private static final long NOT_YET = Long.MAX_VALUE;
+
+    private final LeaderState leader;
+    private final long toleranceMs;
+
+    private int target = NOBODY;
+    private boolean running;
+    private long endAtStart;
+
+    /** When the target first caught up, and when it was last late. */
+    private long reachedMs;
+
+    private long lateMs;
+
+    /** A high watermark that the target lacks, and since when. */
+    private long awaited;
+
+    private long awaitedMs;
+
+    MoveTrial(LeaderState leader) {
+        this.leader = leader;
+        this.toleranceMs = new SlowLimits(leader.settings().slowTimeMinMs()).leastToleranceMs();
+    }
+
+    boolean keepsOut(int replica) {
+        return running && replica == target;
+    }
+
+    /** Called when the partition or its brokers may have changed. */
+    void review() {
+        PartitionState partition = leader.partition();
+        int moving = partition.placing().moving() ? partition.adding().get(0) : NOBODY;
+        if (moving != target) {
+            target = moving;
+            running = moving != NOBODY && toleranceMs > 0;
+            endAtStart = leader.log().writtenEnd();
+            reachedMs = NOT_YET;
+            awaitedMs = NOT_YET;
+        }
+        running = running
+                && !leader.isr().inMaximalIsr(target)
+                && partition.replicas().stream().allMatch(id -> id == target || serves(id));
+    }
+
+    private boolean serves(int replica) {
+        BrokerView broker = leader.brokers().get(replica);
+        return broker != null && broker.active() && leader.partition().isr().contains(replica);
+    }
+
+    /** Called after the high watermark or the target may have moved, and at the deadline. */
+    void observe(long nowMs) {
+        if (!running) {
+            return;
+        }
+        FollowerProgress follower = leader.followers().get(target);
+        LogView log = leader.log();
+        if (reachedMs == NOT_YET) {
+            if (follower.end() < log.highWatermark() && !leader.caughtUp(follower, nowMs)) {
+                return;
+            }
+            reachedMs = nowMs;
+            lateMs = nowMs;
+        }
+        if (awaitedMs < nowMs - toleranceMs) {
+            lateMs = nowMs;
+        }
+        if (awaitedMs == NOT_YET || follower.end() >= awaited) {
+            awaited = log.highWatermark();
+            awaitedMs = follower.end() < awaited ? nowMs : NOT_YET;
+        }
+        // Without new records no producer would wait.
+        running = log.writtenEnd() > endAtStart && nowMs < nextDeadlineMs();
+    }
+
+    long nextDeadlineMs() {
+        return running && reachedMs != NOT_YET
+                ? Math.min(lateMs + KEEP_UP_MS, reachedMs + leader.settings().lagTimeMaxMs())
+                        + extraMs(leader.partition().id())
+                : Long.MAX_VALUE;
+    }
+
+    static long extraMs(PartitionId id) {
+        return Math.floorMod(STRIDE_MS * id.hashCode(), SPREAD_MS);
+    }
+}
