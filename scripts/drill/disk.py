@@ -4,8 +4,9 @@
 usage: disk.py DIRECTORY PLACE DELAY_FILE
 
 DELAY_FILE holds the delay in milliseconds, 0 for none, and may change at any time. With the word "fail" in it every
-call ends with an I/O error, and with "hang" no sync of a file returns, except for segments. Ends when PLACE is unmounted,
-or with SIGTERM. Linux only; needs root and Python 3 with fusepy (on Debian: apt-get install -y python3-fusepy).
+call ends with an I/O error, with "hang" no sync of a file returns, except for segments, and with "freeze" no write or sync.
+Ends when PLACE is unmounted, or with SIGTERM.
+Linux only; needs root and Python 3 with fusepy (on Debian: apt-get install -y python3-fusepy).
 """
 import errno
 import os
@@ -25,6 +26,8 @@ class SlowDisk(fuse.Operations):
     def __call__(self, operation, *arguments):
         # FUSE locks a file during its sync, so the hanging sync of a segment would be a hanging write too.
         while operation == "fsync" and not arguments[0].endswith(".log") and self._state() == "hang":
+            time.sleep(0.05)
+        while operation in ("write", "fsync", "fsyncdir") and self._state() == "freeze":
             time.sleep(0.05)
         if operation not in ("release", "releasedir", "destroy") and self._state() == "fail":
             raise fuse.FuseOSError(errno.EIO)

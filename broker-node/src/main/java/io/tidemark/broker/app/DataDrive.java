@@ -241,16 +241,23 @@ final class DataDrive implements Drive {
         return true;
     }
 
-    /** Fails the drive if a call hangs, and closes a failed one once no call is left. Returns the threads that hang. */
-    List<Thread> watch() {
+    /** Fails the drive if a call hangs, and closes a failed one once no call is left. */
+    void watch() {
         OpenDirectory use = open;
         long timeoutMs = broker.config().disks().failureTimeoutMs();
-        List<Thread> stuck = use.guard.stuckFor(Math.max(1, timeoutMs / WATCH_MS));
-        if (!stuck.isEmpty()) {
+        if (!use.guard.stuckFor(looks(timeoutMs)).isEmpty()) {
             fail(use, new IOException("a call has taken " + timeoutMs + " ms (" + DiskConfig.FAILURE_TIMEOUT + ")"));
         }
         closeIfIdle();
-        return stuck;
+    }
+
+    /** Returns the threads whose call had lasted that long at the last {@link #watch}. */
+    List<Thread> stuckFor(long ms) {
+        return open.guard.seenStuckFor(looks(ms));
+    }
+
+    private static long looks(long ms) {
+        return Math.max(1, ms / WATCH_MS);
     }
 
     private synchronized void closeIfIdle() {

@@ -9,7 +9,6 @@ import io.tidemark.broker.health.DriveHealth;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.Removal;
-import io.tidemark.config.DiskConfig;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.MonoClock;
 import java.util.List;
@@ -48,16 +47,6 @@ final class DiskWiring implements Part {
                 drives);
         this.orders = new DiskOrders(keeper);
         drives.forEach(drive -> drive.onFailure(keeper::failed));
-        storage.onStuck(this::stuck);
-    }
-
-    /** D5: the partitions of the other disks on that loop are stuck too. */
-    private void stuck(Thread thread) {
-        if (partitions.loops().stream().anyMatch(loop -> loop.thread() == thread)) {
-            broker.fatal()
-                    .accept("the event loop " + thread.getName() + " hangs in a disk for "
-                            + DiskConfig.FAILURE_TIMEOUT);
-        }
     }
 
     DiskRequests requests() {

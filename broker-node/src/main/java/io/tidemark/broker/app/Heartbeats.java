@@ -22,6 +22,7 @@ final class Heartbeats implements Part {
     private long term = -1;
 
     private volatile boolean warming;
+    private volatile boolean hanging;
 
     private final CountDownLatch unfenced = new CountDownLatch(1);
     private final CountDownLatch shutdownGranted = new CountDownLatch(1);
@@ -84,13 +85,19 @@ final class Heartbeats implements Part {
         quorum.link().heartbeatNow();
     }
 
+    /** While this is true, the heartbeats ask to be fenced. */
+    void hanging(boolean value) {
+        hanging = value;
+        quorum.link().heartbeatNow();
+    }
+
     /** Returns null if none must be sent. */
     private QuorumQuery.Heartbeat next() {
         QuorumQuery.Heartbeat heartbeat = new QuorumQuery.Heartbeat(
                 broker.id(),
                 broker.epoch().getAsLong(),
                 broker.image().get().index(),
-                warming,
+                warming || hanging,
                 broker.stopping().getAsBoolean());
         return silent.getAsBoolean() ? null : heartbeat;
     }

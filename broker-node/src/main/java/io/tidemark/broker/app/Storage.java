@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -46,7 +45,7 @@ final class Storage implements Part {
     /** The last write of {@link #known} to each drive. */
     private final Map<DataDrive, CompletableFuture<Void>> knownWrites = new HashMap<>();
 
-    private volatile Consumer<Thread> onStuck = thread -> {};
+    private volatile Runnable afterWatch = () -> {};
 
     /** Blocks until all logs are recovered. Of several directories, one that cannot be used stays offline (D6). */
     Storage(BrokerContext broker, BrokerThreads threads, RecoveryProgress progress, SlowMachine machine)
@@ -58,11 +57,10 @@ final class Storage implements Part {
         }
         this.watch = new BrokerThreads("broker-" + broker.id() + "-disk-watch-");
         if (several) {
-            watch.punctually(
-                    DataDrive.WATCH_MS,
-                    UpkeepJob.of(
-                            "watch the disks",
-                            () -> drives.forEach(drive -> drive.watch().forEach(onStuck))));
+            watch.punctually(DataDrive.WATCH_MS, UpkeepJob.of("watch the disks", () -> {
+                drives.forEach(DataDrive::watch);
+                afterWatch.run();
+            }));
         }
         try {
             this.known = KnownMetadata.newest(open(progress), this::onAllDisks);
@@ -243,9 +241,9 @@ final class Storage implements Part {
         return known;
     }
 
-    /** @param listener receives each thread that hangs in a disk, again and again */
-    void onStuck(Consumer<Thread> listener) {
-        onStuck = listener;
+    /** The listener runs after each look for calls that hang, and never with one disk. */
+    void afterWatch(Runnable listener) {
+        afterWatch = listener;
     }
 
     /** False after a crash, since the missing replicas then matter more than latency. */

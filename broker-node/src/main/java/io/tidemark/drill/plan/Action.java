@@ -38,7 +38,9 @@ public enum Action {
     RESTORE_DISK("restore-disk", Nodes.NEEDED, "undoes slow-disk"),
     FAIL_DISK("fail-disk", Nodes.NEEDED, "every call to one of several disks ends with an I/O error", "disk"),
     HANG_DISK("hang-disk", Nodes.NEEDED, "the syncs of one of several disks hang", "disk"),
-    RETURN_DISK("return-disk", Nodes.NEEDED, "undoes fail-disk and hang-disk, and brings the disks online"),
+    FREEZE_DISK("freeze-disk", Nodes.NEEDED, "all writes and syncs of one of several disks hang", "disk"),
+    RETURN_DISK(
+            "return-disk", Nodes.NEEDED, "undoes fail-disk, hang-disk and freeze-disk, and brings the disks online"),
     CROWD_DISK("crowd-disk", Nodes.NEEDED, "another program fills one of several small disks", "disk", "percent"),
     MOVE_LOGS("move-logs", Nodes.NEEDED, "begins to move a broker's logs to one of its disks", "disk", "topic?"),
     JUMP_CLOCK("jump-clock", Nodes.NEEDED, "makes the node's wall clock jump", "by"),
@@ -97,7 +99,7 @@ public enum Action {
     boolean harms() {
         return switch (this) {
             case KILL, STOP, PAUSE, RESTART, ROLL, FILL_DISK, UNPLUG, CUT, EXPIRE_CERTIFICATE -> true;
-            case FAIL_DISK, HANG_DISK -> true;
+            case FAIL_DISK, HANG_DISK, FREEZE_DISK -> true;
             default -> false;
         };
     }
@@ -106,7 +108,7 @@ public enum Action {
     public boolean lasts() {
         return switch (this) {
             case KILL, STOP, PAUSE, FILL_DISK, UNPLUG, CUT, IMPAIR, SLOW_DISK, JUMP_CLOCK, WIPE -> true;
-            case EXPIRE_CERTIFICATE, FAIL_DISK, HANG_DISK -> true;
+            case EXPIRE_CERTIFICATE, FAIL_DISK, HANG_DISK, FREEZE_DISK -> true;
             default -> false;
         };
     }
@@ -120,7 +122,7 @@ public enum Action {
                     case FILL_DISK -> FREE_DISK;
                     case UNPLUG, CUT, IMPAIR -> PLUG;
                     case SLOW_DISK -> RESTORE_DISK;
-                    case FAIL_DISK, HANG_DISK -> RETURN_DISK;
+                    case FAIL_DISK, HANG_DISK, FREEZE_DISK -> RETURN_DISK;
                     case JUMP_CLOCK -> RESTORE_CLOCK;
                     case EXPIRE_CERTIFICATE -> RENEW_CERTIFICATE;
                     default -> null;
@@ -147,7 +149,7 @@ public enum Action {
 
     /** True if the action takes one of a broker's several disks away. */
     public boolean breaksDisk() {
-        return this == FAIL_DISK || this == HANG_DISK;
+        return this == FAIL_DISK || this == HANG_DISK || this == FREEZE_DISK;
     }
 
     /** True if the action only sets the scene, and is no fault. */

@@ -258,7 +258,8 @@ final class FaultInjector {
                 nodes.forEach(node -> cluster.directories(node).forEach(Disks::fill));
             }
             case FREE_DISK -> free(nodes);
-            case FAIL_DISK, HANG_DISK, CROWD_DISK, MOVE_LOGS -> nodes.forEach(node -> disks.act(step, node));
+            case FAIL_DISK, HANG_DISK, FREEZE_DISK, CROWD_DISK, MOVE_LOGS ->
+                nodes.forEach(node -> disks.act(step, node));
             case RETURN_DISK -> nodes.forEach(this::returnDisks);
             case UNPLUG, CUT, IMPAIR, SLOW_DISK, JUMP_CLOCK -> hindrances.hinder(step, nodes);
             case PLUG, RESTORE_DISK, RESTORE_CLOCK -> unhinder(step.action(), nodes);
@@ -374,7 +375,7 @@ final class FaultInjector {
     private void returnDisks(int node) {
         lastRepairMs = System.currentTimeMillis();
         disks.bringBack(node);
-        faults.over(Set.of(node), Action.FAIL_DISK, Action.HANG_DISK);
+        faults.over(Set.of(node), Action.FAIL_DISK, Action.HANG_DISK, Action.FREEZE_DISK);
     }
 
     private void renew(Set<Integer> nodes) {

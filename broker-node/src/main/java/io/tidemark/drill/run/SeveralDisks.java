@@ -1,7 +1,6 @@
 package io.tidemark.drill.run;
 
 import io.tidemark.drill.DrillException;
-import io.tidemark.drill.plan.Action;
 import io.tidemark.drill.plan.Step;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -46,7 +45,7 @@ final class SeveralDisks {
             case MOVE_LOGS -> move(broker, step.arguments().get("topic"), cluster.disk(broker, disk));
             default -> {
                 broken.computeIfAbsent(broker, id -> new TreeSet<>()).add(disk);
-                cluster.surroundings().disks().breakDown(broker, disk, step.action() == Action.HANG_DISK);
+                cluster.surroundings().disks().breakDown(broker, disk, step.action());
             }
         }
     }

@@ -2,6 +2,7 @@ package io.tidemark.drill.run;
 
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
+import io.tidemark.drill.plan.Action;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -96,9 +97,15 @@ final class SlowDisks {
         set(Integer.toString(node), Long.toString(delayMs));
     }
 
-    /** Makes all calls fail with EIO, or syncs hang. */
-    void breakDown(int node, int disk, boolean hangs) {
-        set(node + "." + disk, hangs ? "hang" : "fail");
+    /** Makes all calls fail with EIO, or syncs hang, or writes too. */
+    void breakDown(int node, int disk, Action fault) {
+        set(
+                node + "." + disk,
+                switch (fault) {
+                    case HANG_DISK -> "hang";
+                    case FREEZE_DISK -> "freeze";
+                    default -> "fail";
+                });
     }
 
     void repair(int node, int disk) {

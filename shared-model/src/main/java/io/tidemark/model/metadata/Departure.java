@@ -30,7 +30,7 @@ public record Departure(int broker, How how, long timeMs, String reason) {
 
     /** Returns how a fence with that reason ended the service. */
     static How fenced(String reason) {
-        if (FenceReasons.isOrderly(reason)) {
+        if (FenceReasons.isOrderly(reason) && !reason.equals(FenceReasons.ASKED_FOR)) {
             return How.STOPPED;
         }
         return reason.equals(FenceReasons.PROCESS_GONE) ? How.DIED : How.FENCED;

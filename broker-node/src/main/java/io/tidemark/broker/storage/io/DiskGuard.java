@@ -2,7 +2,6 @@ package io.tidemark.broker.storage.io;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -79,16 +78,21 @@ public final class DiskGuard implements Gate {
      */
     public synchronized List<Thread> stuckFor(long looks) {
         callers.removeIf(caller -> !caller.thread.isAlive());
-        List<Thread> stuck = new ArrayList<>(0);
+
         for (Caller caller : callers) {
             long count = caller.count;
             caller.looks = count % 2 == 1 && count == caller.seen && !caller.lengthy ? caller.looks + 1 : 0;
             caller.seen = count;
-            if (caller.looks >= looks) {
-                stuck.add(caller.thread);
-            }
         }
-        return stuck;
+        return seenStuckFor(looks);
+    }
+
+    /** Like {@link #stuckFor}, as of its last call. */
+    public synchronized List<Thread> seenStuckFor(long looks) {
+        return callers.stream()
+                .filter(caller -> caller.looks >= looks)
+                .map(caller -> caller.thread)
+                .toList();
     }
 
     /** Refuses all later calls. */

@@ -1,0 +1,24 @@
+package io.tidemark.model.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("core")
+class DepartureTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                FenceReasons.SHUTDOWN_COMPLETE + "|STOPPED",
+                FenceReasons.SHUTDOWN_OF_NO_LEADER + "|STOPPED",
+                FenceReasons.PROCESS_GONE + "|DIED",
+                FenceReasons.SESSION_RAN_OUT + "|FENCED",
+                FenceReasons.ASKED_FOR + "|FENCED"
+            })
+    void onlyAShutdownCountsAsAStop(String reason, Departure.How how) {
+        assertThat(Departure.fenced(reason)).isEqualTo(how);
+    }
+}
