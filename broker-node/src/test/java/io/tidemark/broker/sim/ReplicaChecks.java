@@ -367,8 +367,12 @@ final class ReplicaChecks {
     private void exposes(
             Process process, PartitionHost host, Replica replica, Known one, PartitionHistory history, Before before) {
         // A replica that led at the start of the turn may have raised the high watermark before it learned of a new
-        // leader.
-        boolean led = before != null && before.leads();
+        // leader. A request before the turn may also have raised it, and then have met a failed disk.
+        boolean led = before != null
+                && (before.leads()
+                        || host.failed()
+                                && before.state() != null
+                                && one.ledIn == before.state().leaderEpoch());
         int epoch = replica.leads()
                 ? replica.state().leaderEpoch()
                 : led ? before.state().leaderEpoch() : -1;
