@@ -53,6 +53,9 @@ import java.util.function.BiConsumer;
  * <p>Called on the partition loop only, except {@link #highWatermark}.
  */
 public final class PartitionHost {
+    /** Tells this host from others of the same partition, without keeping it in memory. */
+    public final Object incarnation = new Object();
+
     private final OpenPartition partition;
     private final WorkOrder work;
     private final LogWriter writer;

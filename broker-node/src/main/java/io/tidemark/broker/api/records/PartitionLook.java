@@ -79,7 +79,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     void hosted(PartitionHost found) {
         host = found;
         added = adds();
-        if (watch) {
+        if (partition.meetsAnother(host.incarnation) || watch) {
             // Must precede the read, so that no later change is missed.
             host.receive(new ReplicaEvent.Watch(
                     fetch.reader().token(), fetch.session().isFollower()));

@@ -58,6 +58,10 @@ public final class FetchSession {
         private long sentLogStart = -1;
         private long offeredBound;
         private boolean watched;
+
+        /** Unlike the other fields, this one is used on the loop of the partition. */
+        private volatile Object replica;
+
         /** True if the reader has sent its position and no read has passed that on to the partition yet. */
         private boolean told = true;
         /**
@@ -126,6 +130,18 @@ public final class FetchSession {
             boolean due = told;
             told = false;
             return due;
+        }
+
+        /**
+         * True if the last read found another incarnation of the replica. That one has taken the registration along, when it
+         * moved away or its disk failed.
+         */
+        public boolean meetsAnother(Object incarnation) {
+            if (incarnation == replica) {
+                return false;
+            }
+            replica = incarnation;
+            return true;
         }
 
         /** The registration for changes failed: the partition was missing or did not accept it. */

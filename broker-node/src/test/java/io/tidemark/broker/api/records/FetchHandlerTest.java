@@ -9,6 +9,7 @@ import io.tidemark.broker.core.replica.LeaderProbe;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
@@ -346,5 +347,39 @@ class FetchHandlerTest extends HandDrivenBroker {
                 .build(FETCH_VERSION));
         fetch.handle(call);
         return call;
+    }
+
+    /** The same happens when a disk fails and returns. */
+    @Test
+    void sessionHearsOfAReplicaThatHasLeftAndReturnedBetweenTwoFetches() {
+        TopicState topic = open("t");
+        quorum.register(2, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", 2));
+        FakeCall opening = fetchFrom(topic, FetchMetadata.INITIAL, 0, 0, 0);
+        settle();
+        for (int broker : List.of(2, 1)) {
+            quorum.apply(new MetadataRecord.PartitionChanged(
+                    new PartitionId(topic.id(), 0),
+                    broker,
+                    List.of(broker),
+                    null,
+                    null,
+                    null,
+                    List.of(broker),
+                    null,
+                    null,
+                    null,
+                    null,
+                    false,
+                    null));
+            publisher.publish(quorum.get());
+            settle();
+        }
+        FakeCall waiting = fetch(topic, FetchMetadata.newIncremental(session(opening)));
+        settle();
+        assertThat(waiting.answer).isNotDone();
+
+        assertThat(produce(topic).errorCode()).isZero();
+
+        assertThat(row(waiting).highWatermark()).isEqualTo(1);
     }
 }
