@@ -36,10 +36,17 @@ final class Node {
     boolean storesAtOnce = true;
 
     Node(int id, PartitionId partition, ModelLog log, long highWatermark, long brokerEpoch) {
-        this(id, partition, log, highWatermark, brokerEpoch, LeaderLease.endless());
+        this(id, partition, log, highWatermark, brokerEpoch, LeaderLease.endless(), 0);
     }
 
-    Node(int id, PartitionId partition, ModelLog log, long highWatermark, long brokerEpoch, LeaderLease lease) {
+    Node(
+            int id,
+            PartitionId partition,
+            ModelLog log,
+            long highWatermark,
+            long brokerEpoch,
+            LeaderLease lease,
+            long slowMs) {
         this.id = id;
         this.log = log;
         this.brokerEpoch = brokerEpoch;
@@ -47,7 +54,7 @@ final class Node {
         this.settings = new ReplicaSettings(
                 id,
                 usual.lagTimeMaxMs(),
-                usual.slowTimeMinMs(),
+                slowMs,
                 usual.alterRetryMs(),
                 usual.refusedRetryMs(),
                 usual.fetchBackoffMs(),

@@ -473,12 +473,16 @@ class SlowReplicasTest {
 
     /** The balancer moves the replica of broker 3 to broker 4, whose copy takes 100 ms. */
     private void startMove() {
+        startMove(100);
+    }
+
+    private void startMove(int copyMs) {
         start("", "", "");
         brokers.put(4, new BrokerView(4, 4, true, ""));
         sessions.put(4, new SessionClock());
         moving = true;
         commit(1, 0, List.of(1, 2, 3));
-        stall(4, 100);
+        stall(4, copyMs);
     }
 
     @ParameterizedTest
@@ -530,5 +534,13 @@ class SlowReplicasTest {
     void trialsOfOneTopicEndAtDifferentTimes() {
         assertThat(IntStream.range(0, 8).mapToObj(n -> MoveTrial.extraMs(new PartitionId(ID.topicId(), n)) / 500))
                 .doesNotHaveDuplicates();
+    }
+
+    /** Records arrive every 10 ms, and the copy of a short log can take less. */
+    @Test
+    void targetThatCatchesUpBetweenTwoRecordsHasATrialToo() {
+        startMove(5);
+        run(1_000);
+        assertThat(changes).isEmpty();
     }
 }

@@ -33,6 +33,8 @@ final class World {
     long now = 1_000_000;
     /** Lease of the nodes that are added from now on. */
     LeaderLease lease = LeaderLease.endless();
+    /** Their limit for slow replicas (B24); 0 for none. */
+    long slowMs;
 
     final Map<Integer, Node> nodes = new TreeMap<>();
     final Map<Integer, BrokerView> views = new TreeMap<>();
@@ -62,7 +64,8 @@ final class World {
                         ModelLog.of(log),
                         highWatermark,
                         views.get(id).epoch(),
-                        lease));
+                        lease,
+                        slowMs));
         sessions.keySet().removeIf(pair -> pair.contains(id));
         return this;
     }
