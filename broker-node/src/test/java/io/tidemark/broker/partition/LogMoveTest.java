@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
 import io.tidemark.broker.core.replica.BrokerView;
+import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.core.replica.LeaderLease;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.core.replica.SessionClock;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
@@ -23,7 +26,11 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.ThrottledReplicas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -73,7 +80,8 @@ class LogMoveTest {
                 new PartitionPorts(forNewLogs, Runnable::run, null, new NotedFailures(), new ReplicationQuotas()));
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         TopicSettings settings = TopicSettings.defaults(LogSettings.DEFAULTS);
-        host = loop.create(ID, new LogName("t", 0), settings, ReplicaSettings.defaults(1));
+        host = loop.create(
+                ID, new LogName("t", 0), settings, ReplicaSettings.of(1, 30_000, 100, 1000, LeaderLease.endless()));
         turns(5);
         host.metadata(
                 new ReplicaEvent.MetadataChanged(
@@ -146,5 +154,78 @@ class LogMoveTest {
         assertThat(target.failure()).isNull();
         assertThat(targetIndex.entries(ID, 0)).isEmpty();
         assertThat(SpareFolder.list(disk, target.path())).isEmpty();
+    }
+
+    /** The disks answer at once here, and the move has no throttle. */
+    @Test
+    void moveEndsAlthoughAMebibyteArrivesInEachTurnOfTheLoop() {
+        host.moveTo(target, "1", () -> {});
+        for (int turn = 0; turn < 40 && host.directory() != target; turn++) {
+            host.writes().produce(new WrittenBatch(30_000, 0, answers), (short) -1, Long.MAX_VALUE);
+            host.writes().produce(new WrittenBatch(30_000, 0, answers), (short) -1, Long.MAX_VALUE);
+            do {
+                turns(1);
+            } while (!diskWork.isEmpty());
+        }
+
+        assertThat(host.directory())
+                .as(() -> host.move().copy().leftBytes() + " of " + host.sizeInBytes() + " bytes are left")
+                .isSameAs(target);
+    }
+
+    /** R7.112. Kafka's tool leaves its throttle behind until somebody runs it with --verify. */
+    @Test
+    void throttleOfKafkaDoesNotHoldTheTargetOfTheBalancer() {
+        TopicSettings usual = TopicSettings.defaults(LogSettings.DEFAULTS);
+        ThrottledReplicas all = ThrottledReplicas.of("*", 1);
+        host.metadata(
+                new ReplicaEvent.MetadataChanged(
+                        host.state()
+                                .with(new MetadataRecord.PartitionChanged(
+                                        ID,
+                                        null,
+                                        null,
+                                        null,
+                                        null,
+                                        null,
+                                        List.of(2, 1),
+                                        List.of(2),
+                                        List.of(1),
+                                        null,
+                                        null,
+                                        false,
+                                        new Placing(false, MoveReason.EVEN))),
+                        Map.of(1, new BrokerView(1, 1, true), 2, new BrokerView(2, 2, true)),
+                        2),
+                new TopicSettings(
+                        usual.log(),
+                        usual.compression(),
+                        usual.levels(),
+                        false,
+                        usual.timestampBeforeMaxMs(),
+                        usual.timestampAfterMaxMs(),
+                        usual.maxUnpackedBytes(),
+                        usual.cleanupPolicy(),
+                        all,
+                        all));
+        loop.ports().quotas().leader().rate(1);
+        SessionClock session = new SessionClock();
+        List<Boolean> served = new ArrayList<>();
+        ReadSink sink = Reflection.newProxy(ReadSink.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("read")) {
+                served.add(arguments[0] != null);
+            }
+            return true;
+        });
+
+        for (int fetch = 0; fetch < 3; fetch++) {
+            long offset = host.highWatermark();
+            write(1);
+            session.fetched(nowMs, 2);
+            host.reads().read(new Fetch.OfFollower(2, -1, offset, -1, 0, session, true), 1 << 20, true, sink);
+            turns(5);
+        }
+
+        assertThat(served).containsExactly(true, true, true);
     }
 }
