@@ -2,6 +2,7 @@ package io.tidemark.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.TopicId;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -28,10 +29,16 @@ class DiskInventoryTest {
     }
 
     private String cluster(int status, String command) throws Exception {
+        ScriptsTest.Result result = script("cluster.sh", command);
+        assertThat(result.status()).as("%s: %s", command, result).isEqualTo(status);
+        return status == 0 ? result.out() : result.err();
+    }
+
+    private ScriptsTest.Result script(String name, String command) throws Exception {
         List<String> words = new ArrayList<>(
-                List.of(SCRIPTS + "/cluster.sh", "--inventory", root + "/test.conf", "--data", root.toString()));
+                List.of(SCRIPTS + "/" + name, "--inventory", root + "/test.conf", "--data", root.toString()));
         words.addAll(List.of(command.split(" ")));
-        ScriptsTest.Result result = ScriptsTest.run(
+        return ScriptsTest.run(
                 words,
                 Map.of(
                         "TIDEMARK_CLASSPATH",
@@ -40,8 +47,6 @@ class DiskInventoryTest {
                         root + "/ssh",
                         "PATH",
                         root + "/bin:" + System.getenv("PATH")));
-        assertThat(result.status()).as("%s: %s", command, result).isEqualTo(status);
-        return status == 0 ? result.out() : result.err();
     }
 
     private void unmount(String disk) throws IOException {
@@ -86,12 +91,16 @@ class DiskInventoryTest {
     }
 
     /** A stand-in for ssh runs the commands here. */
-    @Test
-    void anotherMachineResolvesAndSearchesItsDisks() throws Exception {
+    private void standInForSsh() throws IOException {
         Path ssh = Files.createDirectory(root.resolve("bin")).resolve("ssh");
         Files.writeString(ssh, "#!/bin/bash\nexec sh -c \"${!#}\"\n");
         assertThat(ssh.toFile().setExecutable(true)).isTrue();
         Files.createSymbolicLink(Files.createDirectory(root.resolve("current")).resolve("bin"), SCRIPTS);
+    }
+
+    @Test
+    void anotherMachineResolvesAndSearchesItsDisks() throws Exception {
+        standInForSsh();
         inventory(
                 "host all install=" + root + " data=" + root + "/far",
                 "101 controller 192.0.2.1 19101 c",
@@ -126,5 +135,63 @@ class DiskInventoryTest {
     void mistakeIsNamed(String line, String message) throws Exception {
         inventory(line);
         assertThat(cluster(1, "directories 1")).contains("line 1", message);
+    }
+
+    /** Formats that disk for broker 1, and gives it an empty log. */
+    private void diskWithLog(String disk, String log) throws IOException {
+        Files.createFile(
+                Files.createDirectories(root.resolve(disk).resolve(log)).resolve("0".repeat(20) + ".log"));
+        Files.writeString(
+                root.resolve(disk).resolve("meta.properties"),
+                "tidemark.format.version=1\nversion=1\ncluster.id=c\nnode.id=1\ndirectory.id="
+                        + new TopicId(1, disk.hashCode()));
+    }
+
+    @Test
+    void logToolSearchesAllDisksAndNamesThoseThatItCannotRead() throws Exception {
+        inventory("1 broker 127.0.0.1 5 empty,a,missing,b");
+        Files.createDirectory(root.resolve("empty"));
+        assertThat(script("log.sh", "inspect").status()).isOne();
+        diskWithLog("a", "orders-0");
+        diskWithLog("b", "orders-1");
+
+        ScriptsTest.Result all = script("log.sh", "inspect");
+
+        assertThat(all.status()).as("%s", all).isZero();
+        assertThat(all.out()).contains("orders-0 of broker 1", "orders-1 of broker 1");
+        assertThat(all.err()).contains(root + "/empty of broker 1", root + "/missing of broker 1");
+        assertThat(script("log.sh", "--node 1 inspect orders 1").out())
+                .contains("orders-1")
+                .doesNotContain("orders-0");
+    }
+
+    @Test
+    void logToolReadsTheOtherDisksBesideADamagedOne() throws Exception {
+        inventory("1 broker 127.0.0.1 5 a,b");
+        diskWithLog("a", "orders-0");
+        diskWithLog("b", "orders-1");
+        Files.write(root.resolve("a/meta.properties"), new byte[100]);
+
+        ScriptsTest.Result result = script("log.sh", "inspect orders 1");
+
+        assertThat(result.out()).as("%s", result).contains("orders-1 of broker 1");
+    }
+
+    /** All machines have the same paths, as in config/several-disks.conf. */
+    @Test
+    void logToolDoesNotCompareALogWithItself() throws Exception {
+        standInForSsh();
+        String disks = root + "/a," + root + "/b";
+        inventory(
+                "host 192.0.2.1 install=" + root + " data=" + root + "/far",
+                "1 broker 127.0.0.1 5 " + disks,
+                "2 broker 192.0.2.1 5 " + disks);
+        diskWithLog("a", "orders-0");
+        diskWithLog("b", "orders-1");
+
+        ScriptsTest.Result result = script("log.sh", "compare");
+
+        assertThat(result.out()).as("%s", result).doesNotContain("replicas agree");
+        assertThat(result.err()).contains("does not have their directories: 2");
     }
 }
