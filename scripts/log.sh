@@ -65,7 +65,7 @@ of_cluster() { "$(dirname "$0")/cluster.sh" "${cluster[@]}" "$@"; }
 
 # Adds the directories of the brokers of the inventory to the options.
 find_directories() {
-  local brokers entry directories directory before away=()
+  local brokers entry directories directory owner before away=()
   brokers=$(of_cluster brokers)
   # The first call has named the cluster on standard error.
   export TIDEMARK_NAMED=yes
@@ -78,8 +78,11 @@ find_directories() {
     directories=$(of_cluster directories "$entry")
     before=${#sources[@]}
     while IFS= read -r directory; do
+      owner=$(sed -n 's/^node\.id *= *\([0-9]*\).*/\1/p' "$directory/meta.properties" 2>/dev/null) || true
+      # Brokers on other machines often have the same paths.
+      [[ -z $owner || $owner == "$entry" ]] || continue
       # A failed disk must not keep the tool from the others.
-      if [[ $directory == "$directories" && -d $directory || -r $directory/meta.properties ]]; then
+      if [[ $directory == "$directories" && -d $directory || -n $owner ]]; then
         sources+=(--dir "$directory")
       elif [[ $directory != "$directories" ]]; then
         echo "not read, because it is missing, unreadable or not formatted: $directory of broker $entry" >&2
