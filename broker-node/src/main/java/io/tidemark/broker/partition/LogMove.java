@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  */
 public final class LogMove {
     private static final int STEP_BYTES = 1 << 20;
+    private static final int LARGEST_STEP_BYTES = 8 << 20;
 
     /** Syncs beside appends shorten the pause, but a fast producer would outrun each of them. */
     private static final int MOST_EARLY_SYNCS = 3;
@@ -55,6 +56,8 @@ public final class LogMove {
 
     private MonoTime pausedAt;
     private int earlySyncs;
+    private int stepBytes = STEP_BYTES;
+    private long leftBytes = Long.MAX_VALUE;
     private boolean discarded;
 
     LogMove(OpenPartition partition, DamageWatch damage, LogDirectory target, Runnable ended) {
@@ -137,7 +140,8 @@ public final class LogMove {
     }
 
     private void completeIfNear() {
-        if (copy().leftBytes() >= portion()) {
+        adaptStep();
+        if (leftBytes >= portion()) {
             copySome();
         } else if (earlySyncs++ < MOST_EARLY_SYNCS) {
             step(transfer.complete(partition.highWatermark()), () -> inTurn(this::pauseIfNear));
@@ -146,8 +150,19 @@ public final class LogMove {
         }
     }
 
+    /** A busy loop may append more than a step between two steps. */
+    private void adaptStep() {
+        long before = leftBytes;
+        leftBytes = copy().leftBytes();
+        if (leftBytes >= before) {
+            stepBytes = Math.min(LARGEST_STEP_BYTES, 2 * stepBytes);
+        } else if (before - leftBytes > stepBytes / 2) {
+            stepBytes = Math.max(STEP_BYTES, stepBytes / 2);
+        }
+    }
+
     private int portion() {
-        return (int) Math.max(1, Math.min(STEP_BYTES, quota.rate()));
+        return (int) Math.max(1, Math.min(stepBytes, quota.rate()));
     }
 
     private void paced(Runnable task) {
@@ -160,7 +175,7 @@ public final class LogMove {
     }
 
     private void pauseIfNear() {
-        if (copy().leftBytes() >= STEP_BYTES) {
+        if (copy().leftBytes() >= stepBytes) {
             copySome();
             return;
         }
