@@ -62,8 +62,10 @@ public final class FollowingPartition {
 
     /** R4.23: the quota that limits the fetches of this partition, null if none does. */
     public ReplicationQuota quota() {
-        if (partition.replica() != null && partition.replica().fetchIsPaced()) {
-            return partition.loop().ports().quotas().movesIn();
+        if (partition.replica() != null && partition.replica().isTargetOfMove()) {
+            return partition.replica().fetchIsPaced()
+                    ? partition.loop().ports().quotas().movesIn()
+                    : null;
         }
         return partition.replica() != null
                         && partition.replica().fetchMayWait()

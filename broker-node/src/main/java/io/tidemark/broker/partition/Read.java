@@ -250,10 +250,15 @@ final class Read extends Work {
     private ReplicationQuota quotaFor(ReadVerdict.Allowed allowed) {
         if (allowed.mayWait()
                 && fetch instanceof Fetch.OfFollower follower
-                && partition
-                        .replica()
-                        .paces(follower.replicaId(), offset, partition.loop().now())) {
-            return partition.loop().ports().quotas().movesOut();
+                && partition.replica().state().isMovingTo(follower.replicaId())) {
+            return partition
+                            .replica()
+                            .paces(
+                                    follower.replicaId(),
+                                    offset,
+                                    partition.loop().now())
+                    ? partition.loop().ports().quotas().movesOut()
+                    : null;
         }
         return allowed.mayWait()
                         && partition

@@ -204,9 +204,11 @@ final class Leading {
         appends.written(end, effects);
         offer(end, effects);
         mark.endMoves(nowMs);
+
         log.written(end);
         watch.observe(nowMs);
         mark.advance(nowMs, effects);
+        leader.trial().written(end, nowMs);
     }
 
     // ---- deletion of records ----

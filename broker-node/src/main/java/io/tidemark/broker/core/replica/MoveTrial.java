@@ -16,6 +16,12 @@ final class MoveTrial {
     /** The golden section of the spread, which keeps the partitions of a topic farthest apart. */
     private static final long STRIDE_MS = 6_181;
 
+    /** Without records for this long, no producer would wait. */
+    private static final long IDLE_MS = 2_000;
+
+    /** The trial of a target that is further behind does not end, because producers would wait for its backlog. */
+    private static final long NEAR_MS = 1_000;
+
     private static final int NOBODY = -1;
     private static final long NOT_YET = Long.MAX_VALUE;
 
@@ -24,7 +30,9 @@ final class MoveTrial {
 
     private int target = NOBODY;
     private boolean running;
-    private long endAtStart;
+
+    private long writtenTo;
+    private long writtenMs = FollowerProgress.NEVER;
 
     /** When the target first caught up, and when it was last late. */
     private long reachedMs;
@@ -52,7 +60,7 @@ final class MoveTrial {
         if (moving != target) {
             target = moving;
             running = moving != NOBODY && toleranceMs > 0;
-            endAtStart = leader.log().writtenEnd();
+
             reachedMs = NOT_YET;
             awaitedMs = NOT_YET;
         }
@@ -64,6 +72,14 @@ final class MoveTrial {
     private boolean serves(int replica) {
         BrokerView broker = leader.brokers().get(replica);
         return broker != null && broker.active() && leader.partition().isr().contains(replica);
+    }
+
+    void written(long end, long nowMs) {
+        if (end > writtenTo) {
+            writtenTo = end;
+            writtenMs = nowMs;
+        }
+        observe(nowMs);
     }
 
     /** Called after the high watermark or the target may have moved, and at the deadline. */
@@ -83,19 +99,24 @@ final class MoveTrial {
         if (awaitedMs < nowMs - toleranceMs) {
             lateMs = nowMs;
         }
+        boolean near = false;
         if (awaitedMs == NOT_YET || follower.end() >= awaited) {
+            near = awaitedMs >= nowMs - NEAR_MS || follower.end() >= log.highWatermark();
             awaited = log.highWatermark();
             awaitedMs = follower.end() < awaited ? nowMs : NOT_YET;
         }
-        // Without new records no producer would wait.
-        running = log.writtenEnd() > endAtStart && nowMs < nextDeadlineMs();
+        running = !near || nowMs < endsMs();
     }
 
+    /** A target that is behind ends its trial with a fetch. */
     long nextDeadlineMs() {
-        return running && reachedMs != NOT_YET
-                ? Math.min(lateMs + KEEP_UP_MS, reachedMs + leader.settings().lagTimeMaxMs())
-                        + extraMs(leader.partition().id())
-                : Long.MAX_VALUE;
+        return running && reachedMs != NOT_YET && awaitedMs == NOT_YET ? endsMs() : Long.MAX_VALUE;
+    }
+
+    private long endsMs() {
+        long passedMs =
+                Math.min(lateMs + KEEP_UP_MS, reachedMs + leader.settings().lagTimeMaxMs());
+        return Math.min(passedMs + extraMs(leader.partition().id()), writtenMs + IDLE_MS);
     }
 
     static long extraMs(PartitionId id) {

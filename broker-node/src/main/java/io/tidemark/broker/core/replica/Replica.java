@@ -380,7 +380,12 @@ public final class Replica {
      * there on producers may wait for it, also before it is in the ISR.
      */
     public boolean fetchIsPaced() {
-        return fetchMayWait() && state.isMovingTo(settings.self()) && !following.hasReachedLeader();
+        return isTargetOfMove() && !following.hasReachedLeader();
+    }
+
+    /** True while the balancer moves the partition to this replica, and that is outside the ISR. */
+    public boolean isTargetOfMove() {
+        return fetchMayWait() && state.isMovingTo(settings.self());
     }
 
     /** R7.112: like {@link #fetchIsPaced}, as the leader sees it. */
