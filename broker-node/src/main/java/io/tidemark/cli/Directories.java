@@ -3,13 +3,16 @@ package io.tidemark.cli;
 import com.google.common.collect.Maps;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.node.OwnAdmin;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -85,15 +88,19 @@ record Directories(Cluster cluster, int broker) {
     }
 
     /** Says what is at stake if a disk is given up. Clients cannot tell which offline disk has a replica. */
-    List<String> loss(String path) {
+    List<String> loss(String path) throws IOException {
         List<String> leaderless = cluster.topics(cluster.topicNames(true)).stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .filter(one -> !Causes.hasLeader(one)
                                 && Causes.ids(one.replicas()).contains(broker))
                         .map(one -> topic.name() + "-" + one.partition()))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        new OwnCalls(cluster)
+                .deleted().stream()
+                        .filter(topic -> topic.awaitedBrokers().contains(broker))
+                        .forEach(topic -> leaderless.add("some of the deleted topic " + topic.name()));
         return List.of(
-                "this gives up all logs that broker " + broker + " had in " + path
+                "this gives up any logs that broker " + broker + " had in " + path
                         + "; if that disk is only unmounted, mount it and use 'disk online'",
                 leaderless.isEmpty()
                         ? "all partitions of this broker that you may describe have a leader"

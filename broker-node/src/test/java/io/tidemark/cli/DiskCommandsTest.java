@@ -114,4 +114,12 @@ class DiskCommandsTest {
         run(0, "disk format 1 a -y");
         assertThat(column("state")).containsOnly("online");
     }
+
+    @Test
+    void lastCopyOfADeletedTopicIsNamedToo() throws IOException {
+        unmountA();
+        run(0, "topic delete orders --yes");
+        await().until(() -> run(0, "topic deleted").contains("orders"));
+        assertThat(run(2, "disk forget 1 a")).contains("last copy: some of the deleted topic orders");
+    }
 }

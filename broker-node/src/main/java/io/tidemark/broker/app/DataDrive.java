@@ -236,6 +236,9 @@ final class DataDrive implements Drive {
         problem = cause.getClass() == IOException.class || cause instanceof DirectoryException
                 ? cause.getMessage()
                 : cause.toString();
+        if (room.explains(cause)) {
+            problem = "its disk is full, so make room there (" + problem + ")";
+        }
         closed = new CompletableFuture<>();
         closing = false;
         return true;

@@ -129,9 +129,11 @@ public final class DiskOrders {
                                         disk -> disk.takesReplicas()
                                                 && !disk.id().equals(source.id())
                                                 && bytes < room.getOrDefault(disk.id(), 0L))
-                                .orElseThrow(() -> new DiskRefusal(
-                                        "the other directories that are online and not cordoned have no room for the replicas of "
-                                                + source.path() + "; nothing was moved"));
+                                .orElseThrow(
+                                        () -> new DiskRefusal(
+                                                "the other directories that are online and not cordoned have no room for the replicas of "
+                                                        + source.path()
+                                                        + "; nothing was moved. Make room, or use 'disk uncordon' or 'disk online'"));
                         room.merge(target, -bytes, Long::sum);
                         targets.put(id, target);
                     }

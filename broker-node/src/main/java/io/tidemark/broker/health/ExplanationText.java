@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -223,7 +224,12 @@ final class ExplanationText {
             case NOT_ACTIVE ->
                 absences.isAbsent(follower.broker())
                         ? "its broker " + absences.state(follower.broker())
-                        : "its broker was fenced until a moment ago";
+                        : absences.withoutDisk(
+                                                List.of(follower.broker()),
+                                                why.state().id())
+                                        .isEmpty()
+                                ? "its broker was fenced until a moment ago"
+                                : "its disk is offline";
             case NEVER_FETCHED -> "it has not fetched since this broker became the leader";
             case OLD_INCARNATION -> "it has not fetched since its broker restarted";
             case SILENT -> "it has not fetched within the lag limit";

@@ -52,7 +52,8 @@ public final class LogTool implements Runnable {
     /** Completes the messages of file errors, which are often only the name of the file. */
     private static String words(Exception problem) {
         if (problem instanceof NoSuchFileException missing) {
-            return missing.getMessage() + ": no such file or folder";
+            return missing.getMessage()
+                    + ": no such file or folder; if the broker has just moved or deleted it, try again";
         } else if (problem instanceof AccessDeniedException denied) {
             return denied.getMessage() + ": permission denied";
         }

@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.google.common.io.MoreFiles;
+import com.google.common.io.Resources;
 import io.tidemark.broker.storage.disk.HangingFile;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -147,6 +150,11 @@ class SeveralDisksTest {
         assertTimeout(Duration.ofSeconds(15), this::produce);
 
         assertThat(describe("a").error()).isInstanceOf(KafkaStorageException.class);
+        URI why = URI.create("http://127.0.0.1:"
+                + cluster.healthPort(cluster.partition(TOPIC, lost.get(0)).leader()) + "/why?topic=" + TOPIC
+                + "&partition=" + lost.get(0));
+        await().untilAsserted(() -> assertThat(Resources.toString(why.toURL(), StandardCharsets.UTF_8))
+                .contains("not in the ISR, its disk is offline"));
         for (int partition = 0; partition < PARTITIONS; partition++) {
             assertThat(cluster.partition(TOPIC, partition).isr().contains(1)).isEqualTo(!lost.contains(partition));
             assertThat(lost.contains(partition)

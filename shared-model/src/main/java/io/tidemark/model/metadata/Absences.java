@@ -55,7 +55,7 @@ public final class Absences {
     }
 
     /** Returns those of the brokers whose replica of that partition is on an offline disk, in order. */
-    List<Integer> withoutDisk(List<Integer> brokers, PartitionId id) {
+    public List<Integer> withoutDisk(List<Integer> brokers, PartitionId id) {
         return brokers.stream()
                 .distinct()
                 .filter(broker -> image.disks().isOffline(broker, id))

@@ -37,6 +37,7 @@ public final class OwnResource {
     /**
      * @param nameTaken true if another topic has the name now
      * @param absentBrokers they have replicas, and cannot erase them until they are back
+     * @param awaitedBrokers they have replicas of partitions without a leader
      */
     public record DeletedTopic(
             String name,
@@ -46,7 +47,8 @@ public final class OwnResource {
             String by,
             long untilMs,
             boolean nameTaken,
-            List<Integer> absentBrokers) {}
+            List<Integer> absentBrokers,
+            List<Integer> awaitedBrokers) {}
 
     private OwnResource() {}
 }

@@ -54,7 +54,13 @@ record UndoAccess(long offsetsMs) {
                 Requester.parse(deletion.client()).toString(),
                 deletion.untilMs(),
                 image.topic(deletion.name()) != null,
-                absent);
+                absent,
+                partitions.stream()
+                        .filter(state -> !state.hasLeader())
+                        .flatMap(state -> state.replicas().stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     /** Throws the ApiException that the client receives. */
