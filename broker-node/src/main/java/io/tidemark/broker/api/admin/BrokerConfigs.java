@@ -9,7 +9,6 @@ import io.tidemark.config.KeyValues;
 import io.tidemark.config.SecurityKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
-import io.tidemark.model.metadata.ThrottledReplicas;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,12 +48,6 @@ final class BrokerConfigs {
         /** True if the value must not be shown. The value of an unknown key may be a secret. */
         boolean hidden() {
             return key == null || key.sensitive();
-        }
-
-        /** Programs for Kafka take a listed throttle for one that is in force. */
-        boolean isUnsetThrottle() {
-            return (name.equals(ThrottledReplicas.LEADER_RATE_KEY) || name.equals(ThrottledReplicas.FOLLOWER_RATE_KEY))
-                    && origins.stream().allMatch(origin -> origin.source() == ConfigSource.DEFAULT_CONFIG);
         }
 
         boolean readOnly() {

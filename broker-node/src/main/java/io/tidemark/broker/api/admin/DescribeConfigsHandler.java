@@ -176,10 +176,9 @@ final class DescribeConfigsHandler implements ApiHandler {
                     "broker " + brokerId + " cannot describe the configuration of " + resource.resourceName());
         }
         List<DescribeConfigsResourceResult> entries = new ArrayList<>();
-        boolean wantsDefaults = request.includeSynonyms() || request.includeDocumentation() || namesKeys(resource);
         for (BrokerConfigs.Value value :
                 clusterDefault ? brokerConfigs.ofAllBrokers(now) : brokerConfigs.ofThisBroker(now)) {
-            if (asked(resource, value.name()) && (wantsDefaults || !value.isUnsetThrottle())) {
+            if (asked(resource, value.name())) {
                 Key key = value.key();
                 ConfigType type = key == null
                         ? ConfigType.UNKNOWN
@@ -212,12 +211,8 @@ final class DescribeConfigsHandler implements ApiHandler {
     }
 
     private static boolean asked(DescribeConfigsResource resource, String key) {
-        return !namesKeys(resource) || resource.configurationKeys().contains(key);
-    }
-
-    private static boolean namesKeys(DescribeConfigsResource resource) {
-        return resource.configurationKeys() != null
-                && !resource.configurationKeys().isEmpty();
+        List<String> keys = resource.configurationKeys();
+        return keys == null || keys.isEmpty() || keys.contains(key);
     }
 
     /** @param origins the effective value first; empty if the key has no value, which is reported as its default */

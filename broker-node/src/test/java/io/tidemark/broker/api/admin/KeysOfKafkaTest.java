@@ -2,18 +2,13 @@ package io.tidemark.broker.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Sets;
 import io.tidemark.broker.api.TestBroker;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,7 +103,6 @@ class KeysOfKafkaTest {
 
     private static Map<String, DescribedKey> tidemark;
     private static Map<String, DescribedKey> kafka;
-    private static Set<String> withoutSynonyms;
 
     @BeforeAll
     static void describe() throws Exception {
@@ -116,10 +110,6 @@ class KeysOfKafkaTest {
         try (TestBroker broker = new TestBroker();
                 Admin admin = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
             tidemark = DescribedKey.of(admin, 1);
-            ConfigResource first = new ConfigResource(ConfigResource.Type.BROKER, "1");
-            withoutSynonyms = admin.describeConfigs(List.of(first)).all().get().get(first).entries().stream()
-                    .map(ConfigEntry::name)
-                    .collect(Collectors.toSet());
         }
     }
 
@@ -128,12 +118,6 @@ class KeysOfKafkaTest {
         Set<String> more = new TreeSet<>(tidemark.keySet());
         more.removeAll(kafka.keySet());
         assertThat(more).isEqualTo(new TreeSet<>(NOT_SHOWN_BY_KAFKA));
-    }
-
-    @Test
-    void unsetThrottlesAreListedOnlyWithTheSynonyms() {
-        assertThat(Sets.difference(tidemark.keySet(), withoutSynonyms))
-                .containsExactlyInAnyOrder("leader.replication.throttled.rate", "follower.replication.throttled.rate");
     }
 
     @Test
