@@ -2,6 +2,7 @@ package io.tidemark.broker.health;
 
 import io.tidemark.broker.core.replica.Explanation;
 import io.tidemark.model.OffsetRange;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.Absences;
 import io.tidemark.model.metadata.ClientImpact;
 import io.tidemark.model.metadata.ErrorCode;
@@ -215,21 +216,22 @@ final class ExplanationText {
         return text.toString();
     }
 
+    private static String notActive(int broker, PartitionId id, Absences absences) {
+        if (absences.isAbsent(broker)) {
+            return "its broker " + absences.state(broker);
+        } else if (!absences.withoutDisk(List.of(broker), id).isEmpty()) {
+            return "its disk is offline";
+        }
+        // The image can be newer than what the leader has acted on.
+        return "its broker was fenced until a moment ago";
+    }
+
     private static String absence(Explanation why, Explanation.Follower follower, Absences absences) {
         return switch (follower.absence()) {
             case SLOW -> "it is slow";
             case DISCONNECTED -> "it has lost its connection to the leader; check that its broker runs";
             case NOT_REGISTERED -> "its broker is not registered";
-            // The image can be newer than what the leader has acted on.
-            case NOT_ACTIVE ->
-                absences.isAbsent(follower.broker())
-                        ? "its broker " + absences.state(follower.broker())
-                        : absences.withoutDisk(
-                                                List.of(follower.broker()),
-                                                why.state().id())
-                                        .isEmpty()
-                                ? "its broker was fenced until a moment ago"
-                                : "its disk is offline";
+            case NOT_ACTIVE -> notActive(follower.broker(), why.state().id(), absences);
             case NEVER_FETCHED -> "it has not fetched since this broker became the leader";
             case OLD_INCARNATION -> "it has not fetched since its broker restarted";
             case SILENT -> "it has not fetched within the lag limit";

@@ -6,6 +6,7 @@ import com.google.common.reflect.Reflection;
 import io.tidemark.broker.core.replica.BrokerView;
 import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.LeaderLease;
+import io.tidemark.broker.core.replica.Moves;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.core.replica.SessionClock;
@@ -26,10 +27,8 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
-import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -180,21 +179,7 @@ class LogMoveTest {
         ThrottledReplicas all = ThrottledReplicas.of("*", 1);
         host.metadata(
                 new ReplicaEvent.MetadataChanged(
-                        host.state()
-                                .with(new MetadataRecord.PartitionChanged(
-                                        ID,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        List.of(2, 1),
-                                        List.of(2),
-                                        List.of(1),
-                                        null,
-                                        null,
-                                        false,
-                                        new Placing(false, MoveReason.EVEN))),
+                        host.state().with(Moves.begun(ID, List.of(2, 1), 1, 2, MoveReason.EVEN)),
                         Map.of(1, new BrokerView(1, 1, true), 2, new BrokerView(2, 2, true)),
                         2),
                 new TopicSettings(

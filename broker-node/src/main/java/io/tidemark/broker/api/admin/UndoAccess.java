@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.Requester;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -40,11 +41,10 @@ record UndoAccess(long offsetsMs) {
 
     private static OwnResource.DeletedTopic row(ClusterImage image, Deletion deletion) {
         List<PartitionState> partitions = image.anyTopic(deletion.topicId()).partitions();
-        List<Integer> absent = partitions.stream()
-                .flatMap(state -> state.replicas().stream())
-                .distinct()
+        List<Integer> absent = brokersOf(partitions.stream())
                 .filter(id -> image.broker(id) == null || image.broker(id).fenced())
-                .sorted()
+                .toList();
+        List<Integer> awaited = brokersOf(partitions.stream().filter(state -> !state.hasLeader()))
                 .toList();
         return new OwnResource.DeletedTopic(
                 deletion.name(),
@@ -55,12 +55,11 @@ record UndoAccess(long offsetsMs) {
                 deletion.untilMs(),
                 image.topic(deletion.name()) != null,
                 absent,
-                partitions.stream()
-                        .filter(state -> !state.hasLeader())
-                        .flatMap(state -> state.replicas().stream())
-                        .distinct()
-                        .sorted()
-                        .toList());
+                awaited);
+    }
+
+    private static Stream<Integer> brokersOf(Stream<PartitionState> partitions) {
+        return partitions.flatMap(state -> state.replicas().stream()).distinct().sorted();
     }
 
     /** Throws the ApiException that the client receives. */

@@ -204,7 +204,6 @@ final class Leading {
         appends.written(end, effects);
         offer(end, effects);
         mark.endMoves(nowMs);
-
         log.written(end);
         watch.observe(nowMs);
         mark.advance(nowMs, effects);

@@ -60,7 +60,6 @@ final class MoveTrial {
         if (moving != target) {
             target = moving;
             running = moving != NOBODY && toleranceMs > 0;
-
             reachedMs = NOT_YET;
             awaitedMs = NOT_YET;
         }

@@ -2,9 +2,7 @@ package io.tidemark.broker.core.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MoveReason;
-import io.tidemark.model.metadata.Placing;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,20 +14,7 @@ class MoveTrialTest {
 
     private void beginTrial(List<Integer> isr) {
         world.publish(world.state(1, 4, 1, isr)
-                .with(new MetadataRecord.PartitionChanged(
-                        World.PARTITION,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        List.of(3),
-                        List.of(isr.get(isr.size() - 1)),
-                        null,
-                        null,
-                        false,
-                        new Placing(false, MoveReason.EVEN))));
+                .with(Moves.begun(World.PARTITION, null, isr.get(isr.size() - 1), 3, MoveReason.EVEN)));
         world.append(1, 1);
         isr.stream().skip(1).forEach(world::catchUp);
         world.catchUp(3);

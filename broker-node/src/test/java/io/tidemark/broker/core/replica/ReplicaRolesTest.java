@@ -6,10 +6,8 @@ import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -79,21 +77,8 @@ class ReplicaRolesTest {
     void moveIsNotPacedOnceProducersMayWaitForIt() {
         World world =
                 new World(2, 1, 2, 3).with(1, "0..9@0", 5).with(2, "0..9@0", 5).with(3, "0..2@0", 3);
-        world.publish(world.state(1, 4, 1, List.of(1, 2))
-                .with(new MetadataRecord.PartitionChanged(
-                        World.PARTITION,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        List.of(3),
-                        List.of(2),
-                        null,
-                        null,
-                        false,
-                        new Placing(false, MoveReason.RETIRE))));
+        world.publish(
+                world.state(1, 4, 1, List.of(1, 2)).with(Moves.begun(World.PARTITION, null, 2, 3, MoveReason.RETIRE)));
         Replica leader = world.at(1).replica;
         assertThat(world.at(3).replica.fetchIsPaced()).isTrue();
         assertThat(leader.paces(3, 3, new MonoTime(world.now))).isTrue();

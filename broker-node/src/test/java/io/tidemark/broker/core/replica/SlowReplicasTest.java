@@ -8,10 +8,8 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Floor;
-import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand.IsrProposal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -82,20 +80,7 @@ class SlowReplicasTest {
                 List.of(),
                 minIsr);
         if (moving) {
-            state = state.with(new MetadataRecord.PartitionChanged(
-                    ID,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    List.of(4),
-                    List.of(3),
-                    null,
-                    null,
-                    false,
-                    new Placing(false, MoveReason.EVEN)));
+            state = state.with(Moves.begun(ID, null, 3, 4, MoveReason.EVEN));
         }
         step(new ReplicaEvent.MetadataChanged(state, Map.copyOf(brokers), partitionEpoch));
     }
