@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
 import io.tidemark.model.Quantities;
+import io.tidemark.model.metadata.DiskFill;
 import java.util.List;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.ReplicaInfo;
@@ -15,11 +16,20 @@ final class DiskList extends ClientCommand {
     @Override
     void run(Cluster cluster) {
         Table table = new Table(
-                "broker", "path", "state", "cordoned", "replicas", "arriving", "logBytes", "freeBytes", "totalBytes");
+                "broker",
+                "path",
+                "state",
+                "cordoned",
+                "replicas",
+                "arriving",
+                "logBytes",
+                "freeBytes",
+                "totalBytes",
+                "usedPercent");
         for (int id : new TreeSet<>(broker == null ? cluster.liveBrokers() : List.of(broker))) {
             new Directories(cluster, id).all().forEach((path, disk) -> {
                 if (disk.error() != null) {
-                    table.row(id, path, "offline", disk.isCordoned(), null, null, null, null, null);
+                    table.row(id, path, "offline", disk.isCordoned(), null, null, null, null, null, null);
                     return;
                 }
                 table.row(
@@ -33,10 +43,19 @@ final class DiskList extends ClientCommand {
                                 .mapToLong(ReplicaInfo::size)
                                 .sum()),
                         bytes(disk.usableBytes().orElse(-1)),
-                        bytes(disk.totalBytes().orElse(-1)));
+                        bytes(disk.totalBytes().orElse(-1)),
+                        percent(DiskFill.percent(
+                                disk.totalBytes().orElse(-1), disk.usableBytes().orElse(0))));
             });
         }
         print(table);
+    }
+
+    private Object percent(int percent) {
+        if (percent < 0) {
+            return null;
+        }
+        return json ? percent : percent + " %";
     }
 
     private Object bytes(long bytes) {

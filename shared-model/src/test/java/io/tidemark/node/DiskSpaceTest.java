@@ -2,7 +2,11 @@ package io.tidemark.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.metadata.DiskFill;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +22,24 @@ class DiskSpaceTest {
         assertThat(DiskSpace.warning(DATA, 1_000 * MIB, 99 * MIB))
                 .contains("9.9 % of the volume of /data are free (99 MiB)");
         assertThat(DiskSpace.warning(DATA, 1_000 * MIB, 0)).isPresent();
+    }
+
+    /** The figures are those of a volume that keeps most of its free blocks for root, and for which df says 74 %. */
+    @Test
+    void blocksThatOnlyRootMayUseCountAsNeitherUsedNorFree() {
+        DiskSpace space = DiskSpace.of(1_000 * MIB, 750 * MIB, 90 * MIB, "");
+
+        assertThat(space.total()).isEqualTo(340 * MIB);
+        assertThat(DiskFill.percent(space.total(), space.usable())).isEqualTo(74);
+    }
+
+    @Test
+    void twoDirectoriesOnOneFileSystemCountOnce(@TempDir Path folder) throws IOException {
+        DiskSpace first = DiskSpace.of(Files.createDirectory(folder.resolve("a")));
+        DiskSpace second = DiskSpace.of(Files.createDirectory(folder.resolve("b")));
+
+        assertThat(DiskSpace.sum(List.of(first, second, new DiskSpace(100, 40, "another"))))
+                .isEqualTo(new DiskSpace(first.total() + 100, first.usable() + 40));
     }
 
     @Test

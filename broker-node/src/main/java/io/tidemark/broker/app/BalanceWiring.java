@@ -7,8 +7,6 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.MovePace;
 import io.tidemark.broker.partition.traffic.Tally;
-import io.tidemark.broker.storage.directory.DiskRoom;
-import io.tidemark.broker.storage.directory.LogDirectories;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
@@ -17,13 +15,13 @@ import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.MonoClock;
-import java.io.File;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,10 +31,11 @@ final class BalanceWiring implements Part {
     private static final long LOOK_MS = 1_000;
     /** During moves the reports also show their progress. */
     private static final long MOVING_REPORT_MS = 5_000;
+    /** A fraction of a disk. */
+    private static final double NOTABLE_FILL = 0.01;
 
     /** A change of any of these makes the controller need a fresh report. */
-    private record Occasion(
-            int controller, long epoch, Set<Integer> brokers, Set<Integer> retiring, boolean lacksReserve) {}
+    private record Occasion(int controller, long epoch, Set<Integer> brokers, Set<Integer> retiring) {}
 
     private final BrokerContext broker;
     private final QuorumLink link;
@@ -45,6 +44,7 @@ final class BalanceWiring implements Part {
     private MovePace pace = MovePace.FIRST;
     private Tally counted = new Tally();
     private Occasion occasion;
+    private QuorumQuery.DiskLoad reportedDisk = new QuorumQuery.DiskLoad(0, 0, false);
     private long reportedMs = MonoClock.SYSTEM.now().ms();
     private boolean moved;
     private CompletableFuture<?> report = CompletableFuture.completedFuture(null);
@@ -84,12 +84,12 @@ final class BalanceWiring implements Part {
                 link.controllers().get(0).id(),
                 self.epoch(),
                 Set.copyOf(image.brokers().keySet()),
-                image.retiring(),
-                lacksReserve());
+                image.retiring());
         long sinceMs = MonoClock.SYSTEM.now().ms() - reportedMs;
         if (report.isDone()
                 && (report.isCompletedExceptionally()
                         || !now.equals(occasion)
+                        || isOutdated(partitions.directories().load())
                         || sinceMs >= (moved ? MOVING_REPORT_MS : QuorumQuery.Load.EVERY_MS))) {
             occasion = now;
             reportedMs += sinceMs;
@@ -122,13 +122,13 @@ final class BalanceWiring implements Part {
             }
             replicas.addAll(ofLoop);
         }
-        QuorumQuery.DiskLoad disk = disk();
+        reportedDisk = partitions.directories().load();
         CompletableFuture<Long> sent = CompletableFuture.completedFuture(0L);
         for (int first = 0; first == 0 || first < replicas.size(); first += QuorumQuery.Load.MOST_REPLICAS) {
             QuorumQuery.Load part = new QuorumQuery.Load(
                     self.id(),
                     self.epoch(),
-                    disk,
+                    reportedDisk,
                     pace.rate(),
                     first,
                     replicas.size(),
@@ -144,21 +144,14 @@ final class BalanceWiring implements Part {
         });
     }
 
-    /** Counts as {@code df} does, without the blocks that the file system keeps from this user. */
-    private QuorumQuery.DiskLoad disk() {
-        LogDirectories directories = partitions.directories();
-        if (directories.only() == null) {
-            // As last measured, because one of the disks may hang.
-            return new QuorumQuery.DiskLoad(
-                    directories.sum(DiskRoom::totalBytes), directories.sum(DiskRoom::freeBytes), lacksReserve());
-        }
-        File volume = broker.node().path().toFile();
-        long free = volume.getUsableSpace();
-        return new QuorumQuery.DiskLoad(volume.getTotalSpace() - volume.getFreeSpace() + free, free, lacksReserve());
-    }
-
-    private boolean lacksReserve() {
-        return partitions.directories().serving().stream()
-                .allMatch(one -> one.room().low());
+    /** True if the fill of a directory has changed notably since the last report, or if it has lost or regained its reserve. */
+    private boolean isOutdated(QuorumQuery.DiskLoad now) {
+        List<QuorumQuery.DirectoryLoad> before = reportedDisk.directories();
+        return before.size() != now.directories().size()
+                || IntStream.range(0, before.size()).anyMatch(i -> {
+                    QuorumQuery.DirectoryLoad one = now.directories().get(i);
+                    return one.lacksReserve() != before.get(i).lacksReserve()
+                            || Math.abs(one.used() - before.get(i).used()) > NOTABLE_FILL;
+                });
     }
 }

@@ -129,8 +129,7 @@ final class DataDrive implements Drive {
     /** Blocking: the second step. */
     void recover(OpenDirectory use, BrokenMoves moves, RecoveryProgress progress) throws IOException {
         if (broker.config().disks().several()) {
-            DiskSpace space = use.gate.get(() -> DiskSpace.of(path));
-            room.update(space.total(), space.usable());
+            room.update(use.gate.get(() -> DiskSpace.of(path)));
         }
         use.recover(
                 moves,

@@ -34,8 +34,7 @@ final class DiskWatch {
 
     void look() throws IOException {
         boolean before = room.low();
-        DiskSpace space = DiskSpace.of(directory);
-        room.update(space.total(), space.usable());
+        room.update(DiskSpace.of(directory));
         if (room.low()) {
             if (looksWhileLow++ % RETENTION_EVERY == 0) {
                 retention.run();

@@ -14,6 +14,7 @@ import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.DiskFill;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -330,9 +331,9 @@ public final class DiskKeeper {
                 LOG.info(
                         "{} is {} % full and {} only {} %: moving a replica",
                         pair.from().name(),
-                        Math.round(100 * pair.from().filled(0)),
+                        DiskFill.percent(pair.from().capacity(), pair.from().free()),
                         pair.to().name(),
-                        Math.round(100 * pair.to().filled(0)));
+                        DiskFill.percent(pair.to().capacity(), pair.to().free()));
                 moves.order(best.get(), pair.to().id());
                 again = true;
                 return;

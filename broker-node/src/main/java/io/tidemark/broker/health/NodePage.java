@@ -5,11 +5,9 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
-import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectories;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.node.DiskSpace;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.Page;
 import java.util.ArrayList;
@@ -47,10 +45,7 @@ public final class NodePage implements Page {
         LogDirectories directories = partitions.directories();
         NodeFacts facts = directories.only() != null
                 ? NodeFacts.of(directories.only().path(), bytes, copies)
-                : NodeFacts.of(
-                        new DiskSpace(directories.sum(DiskRoom::totalBytes), directories.sum(DiskRoom::freeBytes)),
-                        bytes,
-                        copies);
+                : NodeFacts.of(directories.space(), bytes, copies);
         return Answer.text(200, facts.text());
     }
 

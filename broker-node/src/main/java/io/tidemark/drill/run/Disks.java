@@ -1,6 +1,8 @@
 package io.tidemark.drill.run;
 
 import io.tidemark.drill.DrillException;
+import io.tidemark.model.metadata.DiskFill;
+import io.tidemark.node.DiskSpace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -67,10 +69,12 @@ final class Disks {
     }
 
     static double percentUsed(Path directory) {
-        return 100
-                - 100.0
-                        * directory.toFile().getUsableSpace()
-                        / directory.toFile().getTotalSpace();
+        try {
+            DiskSpace space = DiskSpace.of(directory);
+            return 100 * DiskFill.used(space.total(), space.usable());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static void free(Path directory) {

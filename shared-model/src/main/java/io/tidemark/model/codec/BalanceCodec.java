@@ -2,6 +2,7 @@ package io.tidemark.model.codec;
 
 import io.tidemark.model.codec.proto.BalanceReportP;
 import io.tidemark.model.codec.proto.BrokerLoadP;
+import io.tidemark.model.codec.proto.DirectoryLoadP;
 import io.tidemark.model.codec.proto.LoadP;
 import io.tidemark.model.codec.proto.MoveReasonP;
 import io.tidemark.model.codec.proto.MoveReplicasP;
@@ -75,6 +76,15 @@ public final class BalanceCodec {
                 .setMoveRate(load.moveRate())
                 .setFirst(load.first())
                 .setTotal(load.total());
+        load.disk()
+                .directories()
+                .forEach(one -> builder.addDirectories(DirectoryLoadP.newBuilder()
+                        .setId(one.id())
+                        .setVolume(one.volume())
+                        .setCapacity(one.capacity())
+                        .setFree(one.free())
+                        .setReserve(one.reserve())
+                        .setLacksReserve(one.lacksReserve())));
         load.replicas()
                 .forEach(row -> builder.addReplicas(ReplicaLoadP.newBuilder()
                         .setId(Protos.of(row.id()))
@@ -88,7 +98,19 @@ public final class BalanceCodec {
         return new QuorumQuery.Load(
                 load.getBroker(),
                 load.getEpoch(),
-                new QuorumQuery.DiskLoad(load.getCapacity(), load.getFree(), load.getLacksReserve()),
+                new QuorumQuery.DiskLoad(
+                        load.getCapacity(),
+                        load.getFree(),
+                        load.getLacksReserve(),
+                        load.getDirectoriesList().stream()
+                                .map(one -> new QuorumQuery.DirectoryLoad(
+                                        one.getId(),
+                                        one.getVolume(),
+                                        one.getCapacity(),
+                                        one.getFree(),
+                                        one.getReserve(),
+                                        one.getLacksReserve()))
+                                .toList()),
                 load.getMoveRate(),
                 load.getFirst(),
                 load.getTotal(),

@@ -39,7 +39,7 @@ public record DiskState(
 
     /** The fraction that is in use once {@code more} bytes are added; 0 if unknown. */
     public double filled(long more) {
-        return capacity <= 0 ? 0 : (double) (capacity - free + more) / capacity;
+        return DiskFill.used(capacity, free - more);
     }
 
     public DiskState with(Status other) {

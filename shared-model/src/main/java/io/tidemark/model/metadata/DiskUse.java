@@ -57,8 +57,8 @@ public record DiskUse(
     public String words() {
         return state + (cordoned ? ", cordoned" : "")
                 + (diskBytes > 0
-                        ? ", " + Math.round(100.0 * (diskBytes - diskFreeBytes) / diskBytes) + " % of "
-                                + Quantities.bytes(diskBytes) + " used"
+                        ? ", " + DiskFill.percent(diskBytes, diskFreeBytes) + " % of " + Quantities.bytes(diskBytes)
+                                + " used"
                         : "")
                 + ", " + replicas + (replicas == 1 ? " replica" : " replicas")
                 + (movesIn > 0 ? ", " + movesIn + " moving in" : "")

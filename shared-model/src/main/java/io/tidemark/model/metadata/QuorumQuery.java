@@ -263,11 +263,33 @@ public sealed interface QuorumQuery {
         public static final int MOST_REPLICAS = 1_000;
     }
 
-    /** @param capacity 0 if the volume does not report its size */
-    record DiskLoad(long capacity, long free, boolean lacksReserve) {
+    /**
+     * The disks of a broker as a whole, with each file system once.
+     *
+     * @param capacity 0 if the volume does not report its size
+     * @param lacksReserve true if all its directories do
+     * @param directories those that are online; none if the broker's version does not report them
+     */
+    record DiskLoad(long capacity, long free, boolean lacksReserve, List<DirectoryLoad> directories) {
+        public DiskLoad(long capacity, long free, boolean lacksReserve) {
+            this(capacity, free, lacksReserve, List.of());
+        }
+
         /** The fraction that is in use. */
         public double used() {
-            return capacity <= 0 ? 0 : 1 - (double) free / capacity;
+            return DiskFill.used(capacity, free);
+        }
+    }
+
+    /**
+     * One data directory, with the figures of its file system.
+     *
+     * @param volume equal for two directories of a broker that share a file system
+     */
+    record DirectoryLoad(String id, String volume, long capacity, long free, long reserve, boolean lacksReserve) {
+        /** The fraction that is in use. */
+        public double used() {
+            return DiskFill.used(capacity, free);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.tidemark.broker.storage.directory;
 
 import com.google.common.base.Throwables;
+import io.tidemark.model.metadata.DiskFill;
+import io.tidemark.node.DiskSpace;
 import java.util.Locale;
 
 /**
@@ -12,16 +14,14 @@ public final class DiskRoom {
     /** Stands for a reserve of 2 % of the disk, but at most 2 GiB. */
     public static final long AUTOMATIC = -1;
 
-    private static final long MOST_AUTOMATIC = 2L << 30;
-
     /**
-     * @param freeBytes when the disk was last looked at
+     * @param space when the disk was last looked at
      * @param low true if clients' records are refused
      */
-    private record State(long totalBytes, long freeBytes, long reserveBytes, boolean low) {}
+    private record State(DiskSpace space, long reserveBytes, boolean low) {}
 
     private final long configured;
-    private volatile State state = new State(0, 0, 0, false);
+    private volatile State state = new State(new DiskSpace(0, 0), 0, false);
 
     /** @param reserveBytes 0 for none, or {@link #AUTOMATIC} */
     public DiskRoom(long reserveBytes) {
@@ -30,10 +30,14 @@ public final class DiskRoom {
 
     /** Takes the present size and free space of the disk, bytes. A total of 0 means that they are unknown. */
     public void update(long total, long free) {
-        long reserve = configured == AUTOMATIC ? Math.min(MOST_AUTOMATIC, total / 50) : configured;
+        update(new DiskSpace(total, free));
+    }
+
+    public void update(DiskSpace space) {
+        long reserve = configured == AUTOMATIC ? DiskFill.automaticReserve(space.total()) : configured;
         // A tenth more to end it: clients would fill a few freed bytes at once, and be refused again.
         long needed = reserve + (state.low ? reserve / 10 : 0);
-        state = new State(total, free, reserve, total > 0 && free < needed);
+        state = new State(space, reserve, space.total() > 0 && space.usable() < needed);
     }
 
     /** True if clients' records are refused. */
@@ -44,24 +48,29 @@ public final class DiskRoom {
     /** The bytes that compaction may write in order to free more: all but half of the reserve, which followers need. */
     public long spareBytes() {
         State now = state;
-        return now.reserveBytes == 0 ? Long.MAX_VALUE : now.freeBytes - now.reserveBytes / 2;
+        return now.reserveBytes == 0 ? Long.MAX_VALUE : now.space.usable() - now.reserveBytes / 2;
     }
 
     /** True if the problem is a full disk, which has not failed (D5). Java has nothing but the text to tell. */
     public boolean explains(Throwable problem) {
-        return state.totalBytes > 0 && state.freeBytes == 0
+        return totalBytes() > 0 && freeBytes() == 0
                 || Throwables.getCausalChain(problem).stream()
                         .map(cause -> String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT))
                         .anyMatch(text -> text.contains("no space left") || text.contains("quota exceeded"));
     }
 
+    /** As last measured. */
+    public DiskSpace space() {
+        return state.space;
+    }
+
     /** 0 if unknown. */
     public long totalBytes() {
-        return state.totalBytes;
+        return state.space.total();
     }
 
     public long freeBytes() {
-        return state.freeBytes;
+        return state.space.usable();
     }
 
     public long reserveBytes() {

@@ -1,10 +1,11 @@
 package io.tidemark.broker.storage.directory;
 
+import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.node.DiskSpace;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.ToLongFunction;
 
 /** The data directories in which the partitions of a broker may have their logs. Thread-safe. */
 public final class LogDirectories {
@@ -43,8 +44,29 @@ public final class LogDirectories {
         byId.put(directory.id(), directory);
     }
 
-    /** Adds up a figure of the directories that serve. */
-    public long sum(ToLongFunction<DiskRoom> figure) {
-        return serving().stream().map(LogDirectory::room).mapToLong(figure).sum();
+    /** Adds up the directories that serve, as last measured, because one of the disks may hang. */
+    public DiskSpace space() {
+        return DiskSpace.sum(serving().stream().map(one -> one.room().space()).toList());
+    }
+
+    /** Describes the directories that serve to the balancer. */
+    public QuorumQuery.DiskLoad load() {
+        List<QuorumQuery.DirectoryLoad> loads =
+                serving().stream().map(LogDirectories::load).toList();
+        DiskSpace all = space();
+        return new QuorumQuery.DiskLoad(
+                all.total(), all.usable(), loads.stream().allMatch(QuorumQuery.DirectoryLoad::lacksReserve), loads);
+    }
+
+    private static QuorumQuery.DirectoryLoad load(LogDirectory directory) {
+        DiskRoom room = directory.room();
+        DiskSpace space = room.space();
+        return new QuorumQuery.DirectoryLoad(
+                directory.id(),
+                space.volume().isEmpty() ? directory.id() : space.volume(),
+                space.total(),
+                space.usable(),
+                room.reserveBytes(),
+                room.low());
     }
 }

@@ -25,12 +25,14 @@ function disk({ load }) {
   if (!(load?.diskBytes > 0)) {
     return UNKNOWN;
   }
-  const share = 1 - load.diskFreeBytes / load.diskBytes;
+  const used = load.diskBytes - load.diskFreeBytes;
+  const share = used / load.diskBytes;
   return h(
     "span.disk",
     { title: `${bytes(load.diskFreeBytes)} free of ${bytes(load.diskBytes)}` },
     h(Meter, { share, tone: share > 0.95 ? "bad" : share > 0.85 ? "warn" : undefined }),
-    `${Math.round(100 * share)} %`,
+    // Rounded up, as df does.
+    `${Math.ceil((100 * used) / load.diskBytes)} %`,
   );
 }
 

@@ -4,6 +4,7 @@ import io.tidemark.model.Quantities;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.BalanceSettings;
+import io.tidemark.model.metadata.DiskFill;
 import io.tidemark.model.metadata.MoveReason;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -118,9 +119,9 @@ record Forecast(Layout layout, BalanceSettings settings) {
                 layout.image.partitionsOf(node.id).size(),
                 (int) sum[Load.LEADERS.ordinal()],
                 node.report == null ? 0 : node.report.logBytes(),
-                node.capacity() <= 0
+                node.report == null
                         ? -1
-                        : (int) Math.round(100 * node.report.disk().used()),
+                        : DiskFill.percent(node.capacity(), node.report.disk().free()),
                 Math.round(sum[Load.WRITES.ordinal()]),
                 Math.round(sum[Load.SERVED.ordinal()]));
     }

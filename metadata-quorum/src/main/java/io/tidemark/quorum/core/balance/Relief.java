@@ -1,5 +1,6 @@
 package io.tidemark.quorum.core.balance;
 
+import io.tidemark.model.metadata.DiskFill;
 import io.tidemark.model.metadata.MoveReason;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,7 +115,8 @@ final class Relief {
             move(part, node, MoveReason.DISK);
         }
         if (node.filled() > FULL) {
-            obstacles.accept("the disk of broker " + node.id + " stays " + Math.round(100 * node.filled())
+            obstacles.accept("the disk of broker " + node.id + " stays "
+                    + DiskFill.percent(node.capacity(), node.capacity() - node.used)
                     + " % full, because no other broker can take enough; add a broker, or shorten a retention");
         }
     }
