@@ -22,11 +22,11 @@ final class Assets {
     private static final String OWN = "/io/tidemark/console/pages";
     private static final Pattern OWN_FILE = Pattern.compile("(/[a-z-]+){1,2}\\.(html|js|css|svg)");
     private static final Pattern IMPORT_MAP = Pattern.compile("<script type=\"importmap\">(.*)</script>");
-    private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.9/";
+    private static final String PREACT = "/io/tidemark/console/preact/";
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/";
     private static final Map<String, String> LIBRARIES = Map.of(
-            "/lib/preact.js", PREACT + "dist/preact.module.js",
-            "/lib/hooks.js", PREACT + "hooks/dist/hooks.module.js",
+            "/lib/preact.js", PREACT + "preact.module.js",
+            "/lib/hooks.js", PREACT + "hooks.module.js",
             "/lib/uplot.js", UPLOT + "dist/uPlot.iife.min.js",
             "/lib/uplot.css", UPLOT + "dist/uPlot.min.css");
     private static final Map<String, String> TYPES =
