@@ -46,17 +46,15 @@ public final class InternalTopic {
         if (underWay.get() || !attempts.tryAcquire() || !underWay.compareAndSet(false, true)) {
             return;
         }
-        long usable = image.brokers().values().stream()
-                .filter(broker -> broker.active())
-                .count();
-        if (usable < topic.replicationFactor()) {
+        // Fenced brokers count, as for any topic: a broker that is down must not keep clients from their first use.
+        int registered = image.brokers().size();
+        if (registered < topic.replicationFactor()) {
             LOG.warn(
-                    "cannot create {} yet: it needs {} live brokers ({}), and there are {}. Clients cannot use {} until"
-                            + " then",
+                    "cannot create {} yet: it needs {} brokers ({}), and there are {}. Clients cannot use {} until then",
                     topic.name(),
                     topic.replicationFactor(),
                     replicasKey,
-                    usable,
+                    registered,
                     purpose);
             underWay.set(false);
             return;
