@@ -164,9 +164,8 @@ final class AuthorizedCluster implements AutoCloseable {
                 .port();
     }
 
-    /** Returns the metadata of broker 1. */
     ClusterImage image() {
-        return brokers.get(0).image();
+        return BrokerCluster.newestImage(brokers);
     }
 
     Admin admin() {

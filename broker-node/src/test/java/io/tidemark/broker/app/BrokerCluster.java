@@ -101,14 +101,7 @@ public final class BrokerCluster implements AutoCloseable {
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
-        long newest = brokers.values().stream()
-                .mapToLong(broker -> broker.image().index())
-                .max()
-                .orElse(0);
-        Awaitility.await("the image in which all brokers are in service")
-                .atMost(PATIENCE)
-                .until(() -> brokers.values().stream()
-                        .allMatch(broker -> broker.image().index() >= newest));
+        awaitSameMetadata();
     }
 
     public QuorumHarness quorum() {
@@ -221,10 +214,7 @@ public final class BrokerCluster implements AutoCloseable {
     }
 
     static void awaitSameMetadata(Collection<Broker> brokers) {
-        long newest = brokers.stream()
-                .mapToLong(broker -> broker.image().index())
-                .max()
-                .orElseThrow();
+        long newest = newestIndex(brokers);
         Awaitility.await()
                 .atMost(BrokerCluster.PATIENCE)
                 .until(() -> brokers.stream().allMatch(broker -> broker.image().index() >= newest));
@@ -235,7 +225,30 @@ public final class BrokerCluster implements AutoCloseable {
     }
 
     public ClusterImage image() {
-        return brokers.values().iterator().next().image();
+        return newestImage(brokers.values());
+    }
+
+    /**
+     * Returns metadata that is at least as new as any answer that a client has received, since any broker may have
+     * given that answer. Waits until the first broker has it too, because tests send their raw requests there.
+     */
+    static ClusterImage newestImage(Collection<Broker> brokers) {
+        long newest = newestIndex(brokers);
+        Broker first = brokers.iterator().next();
+        if (first.image().index() < newest) {
+            Awaitility.await("the newest metadata on the first broker")
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(PATIENCE)
+                    .until(() -> first.image().index() >= newest);
+        }
+        return first.image();
+    }
+
+    private static long newestIndex(Collection<Broker> brokers) {
+        return brokers.stream()
+                .mapToLong(broker -> broker.image().index())
+                .max()
+                .orElse(0);
     }
 
     public PartitionState partition(String topic, int partition) {

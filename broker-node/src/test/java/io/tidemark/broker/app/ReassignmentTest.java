@@ -133,6 +133,7 @@ class ReassignmentTest {
     private void calledBack(BrokerCluster cluster, Admin admin) throws Exception {
         cluster.stop(3);
         reassign(admin, 4, 3);
+        cluster.awaitSameMetadata();
         assertThat(admin.listPartitionReassignments().reassignments().get(20, TimeUnit.SECONDS))
                 .hasEntrySatisfying(ORDERS, move -> {
                     assertThat(move.replicas()).containsExactly(4, 3, 2);
@@ -159,6 +160,8 @@ class ReassignmentTest {
     }
 
     private static PartitionState settled(BrokerCluster cluster, Admin admin) {
+        // A broker that has not heard of the reassignment yet would list none.
+        cluster.awaitSameMetadata();
         Awaitility.await()
                 .atMost(BrokerCluster.PATIENCE)
                 .until(() -> admin.listPartitionReassignments(Set.of(ORDERS))
