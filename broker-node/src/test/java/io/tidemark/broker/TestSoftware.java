@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * The software that some tests need besides a JDK, Maven and bash. A test requires it first and is skipped if it is
- * missing. The build ends with a line that names what was missing and how to install it.
+ * The software that some tests need besides a JDK, Maven and bash. The class that starts it requires it, and the
+ * test is skipped if it is missing. The build ends with a line that names what was missing and how to install it.
  * {@code scripts/dev/test-software.sh} checks and installs the software.
  */
 public enum TestSoftware {
@@ -79,12 +79,14 @@ public enum TestSoftware {
         Assumptions.abort(missing + " is missing");
     }
 
-    public static String browser() {
-        return onPath("chromium", "chromium-browser", "google-chrome");
+    /** Returns the path of Chromium, or skips the calling test. */
+    public static String browser() throws IOException, InterruptedException {
+        return BROWSER.program("chromium", "chromium-browser", "google-chrome");
     }
 
-    /** Finds a program that the test has required, under any of these names. */
-    public static String onPath(String... names) {
+    /** Returns the path of a program of this software under any of these names, or skips the calling test. */
+    public String program(String... names) throws IOException, InterruptedException {
+        require();
         return Stream.of(System.getenv("PATH").split(":"))
                 .flatMap(folder -> Stream.of(names).map(name -> Path.of(folder, name)))
                 .filter(Files::isExecutable)

@@ -22,13 +22,14 @@ import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 
-/** A headless Chromium at one console. */
+/** A headless Chromium at one console. Skips the calling test if Chromium or its driver is missing. */
 final class Browser implements AutoCloseable {
     final ChromeDriver driver;
     private final String address;
 
-    Browser(String address) {
+    Browser(String address) throws IOException, InterruptedException {
         this.address = address;
+        File driverProgram = new File(TestSoftware.BROWSER_DRIVER.program("chromedriver"));
         ChromeOptions options = new ChromeOptions()
                 .setBinary(TestSoftware.browser())
                 .addArguments(
@@ -45,7 +46,7 @@ final class Browser implements AutoCloseable {
         options.setAcceptInsecureCerts(true);
         driver = new ChromeDriver(
                 new ChromeDriverService.Builder()
-                        .usingDriverExecutable(new File(TestSoftware.onPath("chromedriver")))
+                        .usingDriverExecutable(driverProgram)
                         .build(),
                 options);
         look(1280, "light");

@@ -3,7 +3,6 @@ package io.tidemark.broker.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.TestSoftware;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,7 +58,6 @@ class ConsoleInBrowserTest {
     private Browser browser;
 
     private void start(boolean secured) throws Exception {
-        TestSoftware.require(TestSoftware.BROWSER_DRIVER);
         cluster = new ConsoleCluster(root, secured);
         browser = new Browser(cluster.brokers.console(1));
     }

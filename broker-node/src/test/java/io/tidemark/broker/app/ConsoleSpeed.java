@@ -61,7 +61,7 @@ final class ConsoleSpeed {
                 .longValue();
     }
 
-    private static void pages(String address, List<String> views) {
+    private static void pages(String address, List<String> views) throws Exception {
         try (Browser browser = new Browser(address)) {
             for (int round = 0; round < 4; round++) {
                 for (String view : views) {
@@ -79,7 +79,7 @@ final class ConsoleSpeed {
         }
     }
 
-    private static void slider(String address, List<String> moments) {
+    private static void slider(String address, List<String> moments) throws Exception {
         try (Browser browser = new Browser(address)) {
             browser.open("none").shows("no such page");
             for (String moment : moments) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.broker.TestSoftware;
 import io.tidemark.quorum.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -35,7 +36,9 @@ final class Prometheus implements AutoCloseable {
     }
 
     /** @param targets ports of the nodes, which are the job "tidemark" */
-    static Prometheus start(Path folder, List<Integer> targets, List<Path> rules) throws IOException {
+    static Prometheus start(Path folder, List<Integer> targets, List<Path> rules)
+            throws IOException, InterruptedException {
+        String program = TestSoftware.PROMETHEUS.program("prometheus");
         String config = """
                 global: {scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 1s}
                 rule_files: [%s]
@@ -50,7 +53,7 @@ final class Prometheus implements AutoCloseable {
         String address = "127.0.0.1:" + FreePorts.next();
         Path output = folder.resolve("prometheus.out");
         Process process = new ProcessBuilder(
-                        "prometheus",
+                        program,
                         "--config.file=" + file,
                         "--storage.tsdb.path=" + folder.resolve("prometheus"),
                         "--web.listen-address=" + address)

@@ -97,7 +97,7 @@ class TlsScanTest {
 
     private static String sslscan(Port port) throws Exception {
         Process scan = new ProcessBuilder(
-                        "sslscan",
+                        TestSoftware.SSLSCAN.program("sslscan"),
                         "--no-colour",
                         "--no-heartbleed",
                         "--no-groups",

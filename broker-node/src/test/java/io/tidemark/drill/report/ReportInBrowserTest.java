@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.imageio.ImageIO;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,11 +53,6 @@ class ReportInBrowserTest {
 
     @TempDir
     Path directory;
-
-    @BeforeEach
-    void needsABrowser() throws Exception {
-        TestSoftware.require(TestSoftware.BROWSER);
-    }
 
     private static String page(long lost) {
         return HtmlReport.of(ReportsTest.outcome(ReportsTest.all(Map.of(Measure.LOST, lost)), 5, List.of()));
