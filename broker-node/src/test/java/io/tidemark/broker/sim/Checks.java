@@ -96,6 +96,12 @@ final class Checks implements Controllers.Observer {
      */
     void recovered(Machine machine, DataDirectory.FoundLog log, OpenedLog opened) {
         long end = opened.log().logEndOffset();
+        if (machine.volume(log.directory()).disk.hidesHole(log.directory())) {
+            breached(new Violation(
+                    "B28",
+                    "broker " + machine.id() + " has recovered " + log.name()
+                            + " with bytes that are only in the page cache"));
+        }
         machine.volume(log.directory())
                 .index
                 .newestSnapshot(log.id(), Long.MAX_VALUE)

@@ -106,7 +106,7 @@ public final class Machine {
     }
 
     Boot boot() {
-        return new Boot("machine " + id + " boot " + boots, "");
+        return new Boot("machine-" + id + "-boot-" + boots, "");
     }
 
     /** Returns the broker's process; null if it is down. */
@@ -134,7 +134,7 @@ public final class Machine {
     void start() {
         if (process == null) {
             for (Volume volume : volumes) {
-                if (volume.disk.loseUnwritten()) {
+                if (volume.afterFailedSync()) {
                     lostUnsynced();
                 }
             }

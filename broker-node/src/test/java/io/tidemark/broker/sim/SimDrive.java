@@ -146,7 +146,7 @@ final class SimDrive implements Drive {
                     volume.format();
                 }
                 spare();
-                if (volume.disk.loseUnwritten()) {
+                if (volume.afterFailedSync()) {
                     process.machine().diskLost();
                 }
                 open(moves);

@@ -60,6 +60,15 @@ final class Volume implements SimDisk.Faults {
         return new SyncNotes(notes, root, boot()).watch(disk);
     }
 
+    /** Called before the directory is opened. Returns true if a sync has failed, whose pages may be evicted by now. */
+    boolean afterFailedSync() {
+        boolean failed = disk.takeFailedSync();
+        if (failed && random.nextInt(3) == 0) {
+            disk.evict();
+        }
+        return failed;
+    }
+
     void mountAgain(boolean replaced) {
         mounts++;
         dead = false;
@@ -70,7 +79,7 @@ final class Volume implements SimDisk.Faults {
             index = new MemoryOffsetIndex();
             id = null;
         } else {
-            disk.loseUnwritten();
+            disk.takeFailedSync();
             disk.losePower();
             index.crash();
         }

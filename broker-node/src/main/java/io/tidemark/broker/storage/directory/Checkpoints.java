@@ -110,14 +110,15 @@ final class Checkpoints {
         }
     }
 
-    LogRecovery.Known known(LogName log, boolean cleanStop, boolean sameBoot, boolean own) {
+    LogRecovery.Known known(LogName log, boolean cleanStop, boolean sameBoot, boolean own, boolean newCache) {
         return new LogRecovery.Known(
                 cleanStop,
                 sameBoot,
                 highWatermarks.getOrDefault(log, 0L),
                 logStarts.getOrDefault(log, 0L),
                 recoveryPoints.getOrDefault(log, 0L),
-                own);
+                own,
+                newCache);
     }
 
     long firstDirty(LogName log) {

@@ -215,7 +215,7 @@ public final class DataDirectory implements AutoCloseable {
         LogRecovery.Known known;
         synchronized (this) {
             Check.that(loading, "startLoading comes before the first log");
-            known = checkpoints.known(log.name(), cleanBrokerEpoch.isPresent(), sameBoot(), own);
+            known = checkpoints.known(log.name(), cleanBrokerEpoch.isPresent(), sameBoot(), own, losses.newCache());
         }
         // If only synced records were acknowledged, a torn end is no loss, whatever the topic asks for now.
         boolean synced = settings.disk().synced() || losses.lastRun().synced(log.name());
@@ -300,7 +300,7 @@ public final class DataDirectory implements AutoCloseable {
     synchronized SpareFolder keepAsOld(FoundLog found, SegmentLog log) throws IOException {
         long mark = Math.max(
                 recent.of(found.id()).offset(),
-                checkpoints.known(found.name(), false, false, true).highWatermark());
+                checkpoints.known(found.name(), false, false, true, false).highWatermark());
         SpareFolder old = IntStream.iterate(1, n -> n + 1)
                 .mapToObj(n -> SpareFolder.named(
                         SpareFolder.Kind.OLD,

@@ -24,6 +24,7 @@ final class LossEvidence {
     private final Path root;
     private final Boot boot;
     private final boolean sameBoot;
+    private final boolean newCache;
     private final RunEvidence lastRun;
 
     /** R9.25: true if a checkpoint was damaged that would have shown a loss. Then no log counts as intact. */
@@ -42,12 +43,13 @@ final class LossEvidence {
     LossEvidence(Disk disk, Path root, Boot boot, String runId, RunEvidence lastRun, boolean witnessDamaged) {
         this.disk = disk;
         this.root = root;
-        this.boot = boot;
+        this.boot = boot.after(lastRun.boot());
         this.runId = runId;
         this.lastRun = lastRun;
         this.witnessDamaged = witnessDamaged;
         this.doubted = new TreeSet<>(lastRun.doubted());
         this.sameBoot = boot.continues(lastRun.boot());
+        this.newCache = boot.replaces(lastRun.boot());
     }
 
     RunEvidence lastRun() {
@@ -56,6 +58,11 @@ final class LossEvidence {
 
     boolean sameBoot() {
         return sameBoot;
+    }
+
+    /** True if the page cache of the last run is known to be gone. */
+    boolean newCache() {
+        return newCache;
     }
 
     /** Receives the logs that the start has found, and those that it expected in vain. */

@@ -39,8 +39,11 @@ public final class SyncNotes implements AutoCloseable {
     private final Disk disk;
     private final Path root;
     private final Path path;
-    private final String boot;
+    private final Boot mounted;
     private final BitSet taken = new BitSet();
+
+    /** The hash in the notes of this run, set by {@link #watch}. */
+    private volatile String boot;
 
     /** Null until the first note, and after a failure. */
     private Disk.File open;
@@ -50,7 +53,11 @@ public final class SyncNotes implements AutoCloseable {
         this.disk = disk;
         this.root = root;
         this.path = root.resolve(FILE);
-        this.boot = String.valueOf((boot.mount() + " " + boot.instance()).hashCode());
+        this.mounted = boot;
+    }
+
+    private static String hash(Boot boot) {
+        return String.valueOf((boot.mount() + " " + boot.instance()).hashCode());
     }
 
     /**
@@ -64,6 +71,7 @@ public final class SyncNotes implements AutoCloseable {
 
     /** @param checked the view of {@code data} through which the noted bytes are read, which may be gigabytes */
     public Disk watch(Disk data, Disk checked) throws IOException {
+        boot = hash(mounted.after(RunEvidence.read(checked, root).boot()));
         byte[] slots = disk.exists(path) ? disk.read(path) : new byte[0];
         for (int at = 0; at < slots.length; at += SLOT_BYTES) {
             Matcher note = NOTE.matcher(
@@ -83,7 +91,7 @@ public final class SyncNotes implements AutoCloseable {
         } catch (IOException e) {
             // A broker must start on a full disk, to delete records.
             LOG.warn(
-                    "cannot create {} ({}): a failed sync goes unnoticed if the broker is killed right after it",
+                    "cannot create {} ({}): if the broker is killed right after a failed sync, only the logs show it",
                     path,
                     e.toString());
         }
@@ -111,7 +119,6 @@ public final class SyncNotes implements AutoCloseable {
 
     /** Blocking: syncs a segment, whose bytes below the batch at {@code from} are synced already. Any thread may call this. */
     void sync(Supplier<Path> segment, Disk.File file, long from) throws IOException {
-
         String note = boot + " " + from + " " + file.size() + " " + root.relativize(segment.get());
         int slot = take();
         write(slot, note);

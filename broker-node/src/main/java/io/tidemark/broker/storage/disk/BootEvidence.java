@@ -15,7 +15,8 @@ import java.util.Optional;
  *
  * <p>A volume that is mounted again often gets the same device and mount id. But the kernel creates a directory in sysfs
  * for each instance of a file system, which lives as long as the cache of its files, and does not reuse the inode numbers
- * of sysfs. So the inode number of that directory names the instance.
+ * of sysfs. So the inode number of that directory names the instance. It is the same in all mount
+ * namespaces, whereas each start of a container or of a systemd unit gives the volume another mount id.
  */
 public final class BootEvidence {
     private static final String BOOT_ID = "proc/sys/kernel/random/boot_id";
@@ -56,7 +57,8 @@ public final class BootEvidence {
                 return new Boot(evidence, String.valueOf(Files.getAttribute(instance, "unix:ino")));
             }
         }
-        return new Boot(evidence, "");
+        // A new instance of tmpfs is empty, so the one that has the last run's files is that run's.
+        return new Boot(evidence, mount.get().type().equals("tmpfs") ? "tmpfs" : "");
     }
 
     /** Returns the places at which sysfs may have the directory of this file system. */

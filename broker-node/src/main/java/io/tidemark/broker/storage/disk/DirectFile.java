@@ -15,17 +15,27 @@ import java.nio.file.StandardOpenOption;
 final class DirectFile extends ReadOnlyFile {
     private static final int READ_BYTES = 256 << 10;
 
+    /** Only a collection frees a direct buffer, and a recovery opens thousands of files. */
+    private static final ThreadLocal<ByteBuffer> BLOCKS = new ThreadLocal<>();
+
     private final Path path;
     private final FileChannel channel;
     private final int block;
-    private final ByteBuffer blocks;
 
     private DirectFile(Path path, FileChannel channel, int block) {
         this.path = path;
         this.channel = channel;
         this.block = block;
-        this.blocks =
-                ByteBuffer.allocateDirect(Math.max(READ_BYTES, block) + block).alignedSlice(block);
+    }
+
+    private ByteBuffer blocks() {
+        ByteBuffer blocks = BLOCKS.get();
+        if (blocks == null || blocks.capacity() % block != 0 || blocks.alignmentOffset(0, block) != 0) {
+            blocks = ByteBuffer.allocateDirect(Math.max(READ_BYTES, block) + block)
+                    .alignedSlice(block);
+            BLOCKS.set(blocks);
+        }
+        return blocks;
     }
 
     /** Throws UnsupportedOperationException or FileSystemException if the file system cannot do this. */
@@ -36,13 +46,14 @@ final class DirectFile extends ReadOnlyFile {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
+        ByteBuffer blocks = blocks();
         int total = 0;
         while (target.hasRemaining()) {
             long at = position + total;
             int skipped = (int) (at % block);
             long wanted = Math.min(blocks.capacity(), (long) skipped + target.remaining());
             blocks.clear().limit((int) Math.min(blocks.capacity(), (wanted + block - 1) / block * block));
-            int count = readBlocks(at - skipped);
+            int count = readBlocks(blocks, at - skipped);
             if (count <= skipped) {
                 break;
             }
@@ -54,7 +65,7 @@ final class DirectFile extends ReadOnlyFile {
         return total;
     }
 
-    private int readBlocks(long position) throws IOException {
+    private int readBlocks(ByteBuffer blocks, long position) throws IOException {
         try {
             return channel.read(blocks, position);
         } catch (ClosedChannelException e) {

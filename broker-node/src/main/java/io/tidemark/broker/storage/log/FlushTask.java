@@ -44,11 +44,11 @@ public final class FlushTask {
     }
 
     /**
-     * Blocking. After an IOException the log must be abandoned: a second sync would not report what the first one lost.
+     * Blocking. After an IOException the log must be abandoned.
      */
     public void run() throws IOException {
         for (Segment segment : segments) {
-            segment.file().sync();
+            segment.sync();
         }
         if (syncDirectory) {
             directory.syncDirectory();

@@ -23,9 +23,10 @@ import org.slf4j.LoggerFactory;
  *  another boot             every byte from the recovery point on, whatever the index says
  * </pre>
  *
- * The log is cut before the first batch that is partial, has a wrong checksum or offset, or a smaller epoch than the
- * batch before it (B22). After an orderly stop it is not cut if whole batches follow: the damaged offsets cannot be
- * read then. Index, epoch history and producer states are rebuilt if they are missing or do not match the log (B10).
+ * Unless the stop was orderly or the page cache is a new one, {@link DeviceCheck} runs first. The log is cut before
+ * the first batch that is partial, has a wrong checksum or offset, or a smaller epoch than the batch before it (B22).
+ * After an orderly stop it is not cut if whole batches follow: the damaged offsets cannot be read then. Index, epoch
+ * history and producer states are rebuilt if they are missing or do not match the log (B10).
  */
 public final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -37,11 +38,22 @@ public final class LogRecovery {
      * @param sameBoot true if the last run was on this boot of the kernel and this mount
      * @param highWatermark from the checkpoint, 0 if it has none; {@code logStart} and {@code recoveryPoint} likewise
      * @param own false if the checkpoints may describe another log of this name
+     * @param newCache true if the page cache cannot hold anything that the last run has written
      */
     public record Known(
-            boolean clean, boolean sameBoot, long highWatermark, long logStart, long recoveryPoint, boolean own) {
+            boolean clean,
+            boolean sameBoot,
+            long highWatermark,
+            long logStart,
+            long recoveryPoint,
+            boolean own,
+            boolean newCache) {
         public Known(boolean clean, boolean sameBoot, long highWatermark, long logStart, long recoveryPoint) {
-            this(clean, sameBoot, highWatermark, logStart, recoveryPoint, true);
+            this(clean, sameBoot, highWatermark, logStart, recoveryPoint, true, false);
+        }
+
+        private Known withLostWrites() {
+            return new Known(clean, false, highWatermark, logStart, recoveryPoint, own, newCache);
         }
 
         /** For a new log. */
@@ -52,11 +64,11 @@ public final class LogRecovery {
     private final OffsetIndex index;
     private final PartitionId id;
     private final LogSettings settings;
-    private final Known known;
     private final SegmentLog.CheckpointGuard guard;
     private final EpochCheckpoint epochCheckpoint;
     private final SegmentList segments;
 
+    private Known known;
     private EpochHistory history = EpochHistory.EMPTY;
     private long end;
     private int lastEpoch = -1;
@@ -104,6 +116,9 @@ public final class LogRecovery {
         if (segments.isEmpty()) {
             // The first flush makes its name durable, and no record is durable before that.
             segments.create(known.logStart());
+        }
+        if (!known.clean() && !known.newCache() && !DeviceCheck.run(id, segments, index, known, guard)) {
+            known = known.withLostWrites();
         }
         Optional<EpochHistory> checkpointed = epochCheckpoint.read();
         if (checkpointed.isEmpty() && disk.exists(epochCheckpoint.path())) {
@@ -312,7 +327,7 @@ public final class LogRecovery {
         index.flush();
         segments.deleteFrom(segment.base() + 1);
         segment.file().truncate(position);
-        segment.file().sync();
+        segment.sync();
         segment.size = position;
         segment.gapsEndBefore(position);
     }

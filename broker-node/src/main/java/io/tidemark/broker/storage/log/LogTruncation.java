@@ -63,7 +63,7 @@ final class LogTruncation {
         index.flush();
         segments.deleteFrom(last.base() + 1);
         last.file().truncate(cut.size());
-        last.file().sync();
+        last.sync();
         last.size = cut.size();
         last.gapsEndBefore(cut.size());
         reindex(last, cut.end(), settings);

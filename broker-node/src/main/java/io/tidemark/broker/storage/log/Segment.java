@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.log;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.IndexEntry;
 import io.tidemark.broker.storage.io.LogChangedException;
+import io.tidemark.broker.storage.io.LostWritesException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -27,6 +28,11 @@ public final class Segment {
     private volatile List<Disk.File> former;
 
     private volatile boolean inLog = true;
+
+    /** Held during a sync, so that a second one waits for the result of the first. */
+    private final Object syncing = new Object();
+    /** Null unless a sync has failed. */
+    private LostWritesException lost;
 
     /** Bytes written. */
     int size;
@@ -102,6 +108,24 @@ public final class Segment {
             file = disk.open(path);
         }
         return file;
+    }
+
+    /**
+     * Makes the content durable. Once this has failed it always fails, because the kernel reports lost writes to one
+     * caller only (B28). The caller holds a reference.
+     */
+    void sync() throws IOException {
+        synchronized (syncing) {
+            if (lost != null) {
+                throw new LostWritesException(path, new IOException("an earlier sync has failed", lost));
+            }
+            try {
+                file().sync();
+            } catch (LostWritesException e) {
+                lost = e;
+                throw e;
+            }
+        }
     }
 
     /** Opens the file once more, to read from the device. Throws LogChangedException if it has left the log. */

@@ -380,7 +380,7 @@ public final class SegmentLog {
         persistEpochs(epochs.history());
         if (flushes.recoveryPoint() < tail.end()) {
             for (Segment segment : segments.from(flushes.recoveryPoint())) {
-                segment.file().sync();
+                segment.sync();
             }
         }
         if (flushes.directoryDirty()) {
@@ -459,6 +459,14 @@ public final class SegmentLog {
     private void cut(LogTruncation.Cut cut) throws IOException {
         reader.truncated();
         lowerCheckpoints(cut.end());
+        if (cut.last() != segments.active() && recoveryPoint() < cut.end()) {
+            // B28: recovery takes the stored index entries of the active segment as proof of a sync.
+            for (Segment segment : segments.from(recoveryPoint())) {
+                if (segment.base() <= cut.last().base()) {
+                    segment.sync();
+                }
+            }
+        }
         truncation.perform(cut, settings);
         tail.moveTo(cut.end());
         flushes.snapshotAt(cut.last().base());

@@ -101,7 +101,7 @@ public final class SegmentSwap {
     /** G1.13: a power loss must not take the marker of a transaction whose records have replaced others. */
     private void syncMarkers() throws IOException {
         for (Segment segment : unsynced) {
-            segment.file().sync();
+            segment.sync();
         }
         if (!unsynced.isEmpty()) {
             files.syncDirectory();

@@ -47,7 +47,7 @@ public record SetAsideRecords(Disk disk, Path root) {
             disk.copy(cut.last().path(), cut.size(), unfinished.resolve(Segment.fileName(cut.end())));
             for (Segment segment : segments.from(cut.end())) {
                 if (segment.base() > cut.last().base() && segment.size > 0) {
-                    segment.file().sync();
+                    segment.sync();
                     disk.link(segment.path(), unfinished.resolve(segment.path().getFileName()));
                 }
             }

@@ -22,12 +22,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** B1: a start knows whether the unsynced data of the last run is still there, although the machine has kept running. */
@@ -168,6 +170,46 @@ class UnsyncedDataTest {
     @Test
     void volumeThatWasMountedAgainMayHaveLostData() throws IOException {
         assertThat(open(new Boot(BOOT.mount(), "101")).nothingLost(false)).isFalse();
+    }
+
+    /** Each start of a container or of a systemd unit has one. The controllers compare the evidence as text. */
+    @Test
+    void newMountNamespaceLosesNothing() throws IOException {
+        String registered = open(BOOT).evidence(false);
+        for (String mount : List.of("boot 8:1 127 /", "boot 8:1 99 /var/lib/kafka data")) {
+            DataDirectory directory = open(new Boot(mount, "100"));
+            assertThat(directory.nothingLost(false)).isTrue();
+            assertThat(directory.evidence(false)).isEqualTo(registered);
+            directory.startLoading();
+            directory.allLogsOpened();
+        }
+    }
+
+    @Test
+    void noteIsReadInANewMountNamespace() throws IOException {
+        killDuringSync();
+        disk.cut(SEGMENT, syncedBytes);
+        assertThat(open(new Boot("boot 8:1 127 /", "100")).nothingLost(false)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "b 8:1 21 /, 100, b 8:1 99 /x, 100, true,  false",
+        "b 8:1 21 /, 100, b 8:1 21 /,  101, false, true",
+        "b 8:1 21 /, 100, c 8:1 21 /,  100, false, true",
+        "b 8:1 21 /, 100, b 8:2 21 /,  100, false, false",
+        "b 8:1 21 /, 100, b 8:1 21 /,  '',  false, false",
+        "b 8:1 21 /, '',  b 8:1 21 /,  100, true,  false",
+        "b 8:1 21 /, '',  b 8:1 99 /,  100, false, false",
+        "b 8:1 21 /, '',  b 8:1 99 /,  '',  false, false",
+        "'',         '',  b 8:1 21 /,  100, false, false",
+        "'',         '',  '',          '',  false, false"
+    })
+    void cacheIsTheSameOrANewOneOrUnknown(
+            String lastMount, String lastInstance, String mount, String instance, boolean same, boolean replaced) {
+        Boot last = new Boot(lastMount, lastInstance);
+        assertThat(new Boot(mount, instance).continues(last)).isEqualTo(same);
+        assertThat(new Boot(mount, instance).replaces(last)).isEqualTo(replaced);
     }
 
     @ParameterizedTest

@@ -98,6 +98,12 @@ class SetAsideRecordsTest {
                 assertThat(aside.list()).isEmpty();
             }
             disk.faults((operation, path, bytes) -> {});
+            // A failure closes the directory.
+            directory = DataDirectory.open(disk, Path.of("/data"), new MemoryOffsetIndex(), "boot", "next");
+            directory.startLoading();
+            log = directory
+                    .openLog(directory.logs().get(0), LogSettings.DEFAULTS)
+                    .log();
             SetAsideRecords.Range range = directory.keepRecords(NAME, log, 5);
             disk.losePower();
             assertThat(aside.list()).containsExactly(range);

@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +28,16 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A disk in memory that can lose power. Files then keep what was synced and any part of the rest, possibly with holes.
  * New and deleted names survive at random unless their directory was synced. The death of a process alone loses
  * nothing.
+ *
+ * <p>A sync fails as on Linux: it reports the error once, and leaves some blocks unwritten but clean. Reads get them
+ * from the page cache, and later syncs succeed without writing them. They are gone after {@link #evict} or a loss of
+ * power, unless they were written again.
  */
 public final class SimDisk implements Disk {
     /** Smaller than a real block, to cause more damage; larger than the fields of a batch that no checksum covers. */
     private static final int BLOCK = 64;
+
+    private static final int SECTOR = 512;
 
     /** Injects faults: an exception for an operation, or the end of the process. */
     public interface Faults {
@@ -89,14 +96,14 @@ public final class SimDisk implements Disk {
 
     /** The old names of directories whose new ones were not synced. */
     private final Map<Path, Path> movedFrom = new TreeMap<>();
-    /** Files whose sync failed. */
-    private final List<Node> unwritten = new ArrayList<>();
+
+    private boolean syncFailed;
 
     public SimDisk(Random random) {
         this.random = random;
     }
 
-    /** The content of a file. The bytes below {@code untouched} are the same as at the last sync. */
+    /** The content of a file. The bytes below {@code untouched} are clean: no sync writes them. */
     private static final class Node {
         byte[] content = new byte[256];
         int size;
@@ -109,6 +116,12 @@ public final class SimDisk implements Disk {
         int unreadableTo;
         /** The position at which reads see a flipped bit; -1 for none. */
         int rotten = -1;
+        /** The blocks that a failed sync has left in the page cache only. */
+        final BitSet unwritten = new BitSet();
+        /** True if a read past the cache fails at those blocks, instead of returning their old bytes. */
+        boolean unwrittenUnreadable;
+        /** The device has old bytes of the file up to here: the size at the last sync, or a cut since. */
+        int oldSize;
 
         void checkReadable(Path path, int from, int to) throws IOException {
             if (from < unreadableTo && to > unreadableFrom) {
@@ -123,7 +136,10 @@ public final class SimDisk implements Disk {
             }
             source.get(content, at, count);
             size = Math.max(size, at + count);
-            untouched = Math.min(untouched, at);
+            untouched = Math.min(untouched, unwritten.get(at / BLOCK) ? at / BLOCK * BLOCK : at);
+            if (count > 0) {
+                unwritten.clear(at / BLOCK, blocks(at + count));
+            }
         }
 
         void truncate(int length) {
@@ -132,15 +148,45 @@ public final class SimDisk implements Disk {
             size = Math.min(length, size);
             rotten = rotten < size ? rotten : -1;
             untouched = Math.min(untouched, size);
+            oldSize = Math.min(oldSize, size);
+            unwritten.clear(blocks(size), Math.max(blocks(size), unwritten.length()));
         }
 
         void sync() {
             if (synced.length < size) {
                 synced = Arrays.copyOf(synced, Math.max(size, 2 * synced.length));
             }
-            System.arraycopy(content, untouched, synced, untouched, size - untouched);
+            System.arraycopy(onDevice(), untouched, synced, untouched, size - untouched);
             syncedSize = size;
+            oldSize = size;
             untouched = size;
+        }
+
+        /** Leaves a run of the dirty blocks unwritten. */
+        void failSync(Random random) {
+            if (untouched < size) {
+                int first = untouched / BLOCK + random.nextInt(blocks(size) - untouched / BLOCK);
+                unwritten.set(first, first + 1 + random.nextInt(blocks(size) - first));
+                // A sector that was written before stays readable.
+                unwrittenUnreadable =
+                        random.nextBoolean() && unwritten.nextSetBit(0) * BLOCK / SECTOR * SECTOR >= oldSize;
+            }
+        }
+
+        /** Returns what the device has once all dirty blocks are written. */
+        byte[] onDevice() {
+            byte[] bytes = unwritten.isEmpty() ? content : content.clone();
+            unwritten.stream().forEach(block -> {
+                for (int at = block * BLOCK; at < Math.min(size, (block + 1) * BLOCK); at++) {
+                    bytes[at] = at < oldSize ? synced[at] : 0;
+                }
+            });
+            return bytes;
+        }
+
+        void evict() {
+            content = onDevice();
+            unwritten.clear();
         }
 
         void backToSynced() {
@@ -148,6 +194,10 @@ public final class SimDisk implements Disk {
             size = syncedSize;
             untouched = size;
         }
+    }
+
+    private static int blocks(int bytes) {
+        return (bytes + BLOCK - 1) / BLOCK;
     }
 
     public void faults(Faults met) {
@@ -176,7 +226,7 @@ public final class SimDisk implements Disk {
         directories.clear();
         newDirectories.clear();
         goneDirectories.clear();
-        unwritten.clear();
+        syncFailed = false;
         directories.addAll(folders);
         files.forEach((path, content) -> {
             Node node = new Node();
@@ -262,15 +312,28 @@ public final class SimDisk implements Disk {
         live.values().forEach(this::losePower);
     }
 
-    /** Loses any part of what failed syncs did not write. Returns true if there was a failed sync. */
-    public boolean loseUnwritten() {
-        boolean any = !unwritten.isEmpty();
-        unwritten.forEach(this::losePower);
-        unwritten.clear();
-        return any;
+    /** True if a sync has failed since the last call. */
+    public boolean takeFailedSync() {
+        boolean failed = syncFailed;
+        syncFailed = false;
+        return failed;
+    }
+
+    /** Drops the clean pages from the cache, and with them all that failed syncs have left unwritten. */
+    public void evict() {
+        live.values().forEach(Node::evict);
+    }
+
+    /** True if a file in this directory reads well only as long as the page cache keeps it. */
+    public boolean hidesHole(Path directory) {
+        return near(live, directory).entrySet().stream()
+                .filter(file -> isIn(directory, file.getKey()))
+                .map(Map.Entry::getValue)
+                .anyMatch(node -> !Arrays.equals(node.content, node.onDevice()));
     }
 
     private void losePower(Node node) {
+        node.evict();
         boolean grownOnly = node.untouched == node.syncedSize;
         if (!grownOnly) {
             if (random.nextBoolean()) {
@@ -311,6 +374,21 @@ public final class SimDisk implements Disk {
     @Override
     public File open(Path path) throws IOException {
         return new SimFile(path, node(path));
+    }
+
+    @Override
+    public File openPastCache(Path path) throws IOException {
+        Node node = node(path);
+        return new SimFile(path, node) {
+            @Override
+            byte[] bytes(int from, int to) throws IOException {
+                int unwritten = node.unwritten.nextSetBit(from / BLOCK);
+                if (node.unwrittenUnreadable && unwritten >= 0 && unwritten < blocks(to)) {
+                    throw new UnreadableException(path, new IOException("input/output error"));
+                }
+                return node.onDevice();
+            }
+        };
     }
 
     @Override
@@ -478,7 +556,7 @@ public final class SimDisk implements Disk {
         }
     }
 
-    private final class SimFile implements File {
+    private class SimFile implements File {
         private final Path path;
         private final Node node;
 
@@ -487,12 +565,17 @@ public final class SimDisk implements Disk {
             this.node = node;
         }
 
+        /** Returns the content for a read of these positions. */
+        byte[] bytes(int from, int to) throws IOException {
+            return node.content;
+        }
+
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
             int from = (int) Math.min(position, node.size);
             int count = Math.min(target.remaining(), node.size - from);
             node.checkReadable(path, from, from + count);
-            target.put(node.content, from, count);
+            target.put(bytes(from, from + count), from, count);
             if (from <= node.rotten && node.rotten < from + count) {
                 target.put(target.position() - count + node.rotten - from, (byte) (node.content[node.rotten] ^ 1));
             }
@@ -515,7 +598,8 @@ public final class SimDisk implements Disk {
             try {
                 faults.before(Operation.SYNC, path, 0);
             } catch (IOException e) {
-                unwritten.add(node);
+                syncFailed = true;
+                node.failSync(random);
                 throw new LostWritesException(path, e);
             }
             node.sync();
