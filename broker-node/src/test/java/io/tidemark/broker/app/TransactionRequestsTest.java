@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -285,5 +288,28 @@ class TransactionRequestsTest {
             assertThat(ended.errorCode()).isZero();
             producer = newClient ? new Producer(ended.producerId(), ended.producerEpoch()) : producer;
         }
+    }
+
+    /** The cluster has no authorizer. */
+    @ParameterizedTest
+    @ValueSource(strings = {"__consumer_offsets", "__share_group_state", "__transaction_state"})
+    void t2_9_clientCannotAddAnInternalTopic(String internal) throws IOException {
+        assertThat(errors(coordinator, add(internal, init(internal), 3, TOPIC, internal)))
+                .containsExactlyInAnyOrder(Errors.TOPIC_AUTHORIZATION_FAILED, Errors.OPERATION_NOT_ATTEMPTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"__share_group_state", "__transaction_state"})
+    void t2_9_leaderCannotAddTheLogOfACoordinatorWithoutMarkers(String internal) throws IOException {
+        Producer producer = init(internal);
+        AddPartitionsToTxnTransaction asked = new AddPartitionsToTxnTransaction()
+                .setTransactionalId(internal)
+                .setProducerId(producer.id())
+                .setProducerEpoch(producer.epoch());
+        asked.topics().add(new AddPartitionsToTxnTopic().setName(internal).setPartitions(List.of(0)));
+        AbstractRequest request = AddPartitionsToTxnRequest.Builder.forBroker(
+                        new AddPartitionsToTxnTransactionCollection(List.of(asked)))
+                .build();
+        assertThat(errors(coordinator, request)).contains(Errors.TOPIC_AUTHORIZATION_FAILED);
     }
 }

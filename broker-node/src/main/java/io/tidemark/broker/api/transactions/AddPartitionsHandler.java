@@ -87,13 +87,22 @@ final class AddPartitionsHandler implements ApiHandler {
     }
 
     private static boolean mayAdd(Rights rights, String topic) {
-        return !rights.limited()
-                || (!Topic.isInternal(topic) && rights.may(AclOperation.WRITE, ResourceType.TOPIC, topic));
+        return !Topic.isInternal(topic)
+                && (!rights.limited() || rights.may(AclOperation.WRITE, ResourceType.TOPIC, topic));
+    }
+
+    /** Of the internal topics only that of the groups takes markers. Each other has its coordinator as its only writer. */
+    private static boolean takesMarkers(String topic) {
+        return !Topic.isInternal(topic) || topic.equals(Topic.GROUP_METADATA_TOPIC_NAME);
     }
 
     private void fromLeader(AddPartitionsToTxnTransaction asked, AddPartitionsToTxnResult result, Gather gather) {
         BrokerTags.Question tag = BrokerTags.Question.of(asked);
-        List<Row> all = rows(asked.topics(), tag == null ? null : tag.topicId(), name -> true, result.topicResults());
+        List<Row> all = rows(
+                asked.topics(),
+                tag == null ? null : tag.topicId(),
+                AddPartitionsHandler::takesMarkers,
+                result.topicResults());
         String id = asked.transactionalId();
         Producer producer = new Producer(asked.producerId(), asked.producerEpoch());
         Function<List<TransactionPartition>, Request> request = partitions -> {
@@ -124,16 +133,13 @@ final class AddPartitionsHandler implements ApiHandler {
         ClusterImage image = context.image().get();
         List<Row> rows = new ArrayList<>();
         for (AddPartitionsToTxnTopic asked : topics) {
-            boolean allowed = permitted.test(asked.name());
             TopicState topic = topicId == null ? image.topic(asked.name()) : image.anyTopic(topicId);
+            boolean allowed = permitted.test(topic == null ? asked.name() : topic.name());
             AddPartitionsToTxnTopicResult result = new AddPartitionsToTxnTopicResult().setName(asked.name());
             results.add(result);
             // The results are a hash table, which needs quadratic time for repeated keys.
             for (int number : new LinkedHashSet<>(asked.partitions())) {
-                // A coordinator is the only writer of its log, so that log takes no marker.
-                PartitionState state = !allowed || topic == null || topic.name().equals(TransactionContext.TOPIC)
-                        ? null
-                        : topic.partition(number);
+                PartitionState state = !allowed || topic == null ? null : topic.partition(number);
                 Errors missing = allowed ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.TOPIC_AUTHORIZATION_FAILED;
                 Row row = new Row(
                         state == null ? null : new TransactionPartition(topic.name(), state.id()),
