@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tidemark.broker.net.RawClient;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +15,20 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
+import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.metrics.JmxReporter;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.GetTelemetrySubscriptionsRequest;
+import org.apache.kafka.common.requests.PushTelemetryRequest;
+import org.apache.kafka.common.requests.PushTelemetryResponse;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 class ClientTelemetryTest {
+    private static final int MOST_BYTES = 1 << 20;
     private static final Map<String, String> PUSHED = new ConcurrentHashMap<>();
 
     /** Keeps the last push of each client id. */
@@ -74,6 +89,33 @@ class ClientTelemetryTest {
             assertThat(PUSHED.get("watched"))
                     .contains("producer.record.send.total")
                     .doesNotContain("producer.connection");
+
+            try (RawClient raw =
+                    new RawClient(cluster.image().broker(1).endpoints().get(0).port())) {
+                for (CompressionType codec : CompressionType.values()) {
+                    // After INVALID_RECORD a Java client would never push again.
+                    assertThat(push(raw, codec, MOST_BYTES + 1)).as(codec.name).isEqualTo(Errors.TELEMETRY_TOO_LARGE);
+                    assertThat(push(raw, codec, MOST_BYTES)).as(codec.name).isEqualTo(Errors.NONE);
+                }
+            }
         }
+    }
+
+    /** Pushes as a new client. {@code bytes} is the size before compression. */
+    private static Errors push(RawClient raw, CompressionType type, int bytes) throws IOException {
+        GetTelemetrySubscriptionsResponseData subscription = (GetTelemetrySubscriptionsResponseData)
+                raw.call(new GetTelemetrySubscriptionsRequest.Builder(new GetTelemetrySubscriptionsRequestData())
+                                .build())
+                        .data();
+        ByteBufferOutputStream packed = new ByteBufferOutputStream(1 << 10);
+        try (OutputStream out = Compression.of(type).build().wrapForOutput(packed, RecordBatch.CURRENT_MAGIC_VALUE)) {
+            out.write(new byte[bytes]);
+        }
+        PushTelemetryRequestData push = new PushTelemetryRequestData()
+                .setClientInstanceId(subscription.clientInstanceId())
+                .setSubscriptionId(subscription.subscriptionId())
+                .setCompressionType(type.id)
+                .setMetrics(packed.buffer().flip());
+        return ((PushTelemetryResponse) raw.call(new PushTelemetryRequest.Builder(push).build())).error();
     }
 }

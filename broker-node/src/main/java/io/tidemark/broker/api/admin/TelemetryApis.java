@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TelemetryTooLargeException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -31,6 +32,7 @@ public final class TelemetryApis implements AutoCloseable {
     private static final int CLIENT_BYTES = 8 << 10;
 
     private final ClientMetricsManager manager;
+    private final int maxBytes;
 
     /** Bounds the heap, since clients choose their ids. One that is dropped is taken as new with its next request. */
     private final Cache<String, Integer> clients;
@@ -40,6 +42,7 @@ public final class TelemetryApis implements AutoCloseable {
 
     public TelemetryApis(ClientTelemetryExporterPlugin exporters, int maxBytes) {
         this.manager = new ClientMetricsManager(exporters, maxBytes, Time.SYSTEM, new Metrics());
+        this.maxBytes = maxBytes;
         this.clients = CacheBuilder.newBuilder()
                 .maximumWeight(Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 16))
                 .<String, Integer>weigher((id, bytes) -> bytes)
@@ -65,9 +68,24 @@ public final class TelemetryApis implements AutoCloseable {
     private void push(Call call) {
         PushTelemetryRequest request = (PushTelemetryRequest) call.body();
         // An exporter may keep the bytes, and the frame is used again.
-        request.data().setMetrics(ByteBuffer.wrap(Utils.toArray(request.data().metrics())));
+        byte[] sent = Utils.toArray(request.data().metrics());
+        request.data().setMetrics(ByteBuffer.wrap(sent));
+        // The manager answers TELEMETRY_TOO_LARGE only by the size before unpacking, and otherwise INVALID_RECORD,
+        // after
+        // which a Java client never pushes again. So it gets bytes that are too large as they are.
+        request.data().setMetrics(ByteBuffer.wrap(isTooLargeUnpacked(request) ? new byte[maxBytes + 1] : sent));
         call.respond(manager.processPushTelemetryRequest(
                 request, context(call, request.data().clientInstanceId())));
+    }
+
+    private boolean isTooLargeUnpacked(PushTelemetryRequest request) {
+        try {
+            request.metricsData(maxBytes);
+            return false;
+        } catch (RuntimeException e) {
+            // The manager has the right answers for damaged bytes and for an unknown compression.
+            return e instanceof TelemetryTooLargeException;
+        }
     }
 
     /** The client's id stands for its connection, so that the manager can be made to drop each client. */
