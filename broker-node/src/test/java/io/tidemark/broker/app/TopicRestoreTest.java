@@ -14,15 +14,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -83,6 +88,16 @@ class TopicRestoreTest {
         return admin.listConsumerGroupOffsets(group)
                 .partitionsToOffsetAndMetadata()
                 .get();
+    }
+
+    /** A request that names the partition reads the stored state, also if the group's coordinator knows of none. */
+    private static SharePartitionOffsetInfo shareState(String queue) throws Exception {
+        TopicPartition partition = new TopicPartition(queue, 0);
+        return admin.listShareGroupOffsets(
+                        Map.of(queue, new ListShareGroupOffsetsSpec().topicPartitions(List.of(partition))))
+                .partitionsToOffsetInfo(queue)
+                .get()
+                .get(partition);
     }
 
     private static List<String> read(String topic, int count) {
@@ -218,5 +233,49 @@ class TopicRestoreTest {
         Awaitility.await().until(() -> clients.stored("jobs") == null);
         restore(id, "jobs");
         assertThat(QueueClients.values(clients.workOff("jobs", 1))).containsExactly("waiting");
+    }
+
+    /** Q2.9. Until a member joins, the group's coordinator does not know a restored topic either. */
+    @ParameterizedTest
+    @ValueSource(strings = {"group-while-hidden", "group-after-restore", "offsets-after-restore"})
+    void deletedShareGroupStartsAnew(String queue) throws Exception {
+        TopicId id = filled(queue, 5);
+        clients.seek(queue, 3);
+        delete(queue);
+        Awaitility.await().until(() -> clients.stored(queue) == null);
+        if (queue.endsWith("after-restore")) {
+            restore(id, queue);
+        }
+        if (queue.startsWith("group")) {
+            admin.deleteShareGroups(List.of(queue)).all().get();
+        } else {
+            admin.deleteShareGroupOffsets(queue, Set.of(queue)).all().get();
+        }
+        if (queue.endsWith("while-hidden")) {
+            restore(id, queue);
+        }
+        assertThat(shareState(queue)).isNull();
+    }
+
+    @Test
+    void shareGroupWithAMemberIsNotDeletedAndKeepsItsState() throws Exception {
+        TopicId id = filled("busy", 5);
+        clients.seek("busy", 3);
+        delete("busy");
+        try (KafkaShareConsumer<String, String> member = clients.member("busy", Map.of())) {
+            Awaitility.await()
+                    .pollInSameThread()
+                    .until(() -> member.poll(QueueClients.POLL).isEmpty()
+                            && !admin.describeShareGroups(List.of("busy"))
+                                    .all()
+                                    .get()
+                                    .get("busy")
+                                    .members()
+                                    .isEmpty());
+            assertThatThrownBy(admin.deleteShareGroups(List.of("busy")).all()::get)
+                    .hasCauseInstanceOf(GroupNotEmptyException.class);
+        }
+        restore(id, "busy");
+        assertThat(shareState("busy").startOffset()).isEqualTo(3);
     }
 }

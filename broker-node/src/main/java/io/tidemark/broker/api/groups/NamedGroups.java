@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
-import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -25,7 +24,6 @@ import org.apache.kafka.common.requests.DeleteGroupsResponse;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Handles the requests that name several groups: DescribeGroups, ConsumerGroupDescribe and DeleteGroups. The
@@ -108,14 +106,8 @@ final class NamedGroups {
                 call,
                 AclOperation.DELETE,
                 request.data().groupsNames(),
-                ids -> (coordinator, context) -> coordinator
-                        .deleteGroups(context, ids, BufferSupplier.NO_CACHING)
-                        // An element can be in one of Kafka's collections only.
-                        .thenApply(results -> results.stream()
-                                .map(DeletableGroupResult::duplicate)
-                                .toList())
-                        .thenCompose(this::forgetSaved),
-                (id, error) -> new DeletableGroupResult().setGroupId(id).setErrorCode(error.code()),
+                ids -> new GroupDeletion(calls.groups(), ids),
+                GroupDeletion::row,
                 results -> new DeleteGroupsResponse(
                         new DeleteGroupsResponseData().setResults(new DeletableGroupResultCollection(results))));
     }
@@ -152,18 +144,5 @@ final class NamedGroups {
             rows.addAll(found);
             return response.apply(rows);
         }));
-    }
-
-    /** A group of which only saved offsets are left counts as deleted too. */
-    private CompletableFuture<List<DeletableGroupResult>> forgetSaved(List<DeletableGroupResult> results) {
-        return CompletableFuture.allOf(results.stream()
-                        .filter(row -> row.errorCode() == Errors.NONE.code()
-                                || row.errorCode() == Errors.GROUP_ID_NOT_FOUND.code())
-                        .map(row -> calls.groups()
-                                .savedOffsets()
-                                .forget(row.groupId(), all -> true)
-                                .thenAccept(any -> row.setErrorCode(any ? Errors.NONE.code() : row.errorCode())))
-                        .toArray(CompletableFuture[]::new))
-                .thenApply(done -> results);
     }
 }

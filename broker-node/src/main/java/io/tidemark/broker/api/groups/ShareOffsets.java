@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterSh
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
@@ -171,12 +172,38 @@ record ShareOffsets(GroupCalls calls, Supplier<ClusterImage> image) {
                                 .setErrorMessage(DENIED.message()));
                     }
                 });
-        calls.answer(call, (coordinator, context) -> coordinator.deleteShareGroupOffsets(context, allowed), done -> {
+        GroupCalls.Question<DeleteShareGroupOffsetsResponseData> deletion = (coordinator, context) -> coordinator
+                .deleteShareGroupOffsets(context, allowed)
+                .thenCompose(done -> deleteKept(asked.groupId(), done));
+        calls.answer(call, deletion, done -> {
             rows.addAll(done.responses());
             return new DeleteShareGroupOffsetsResponse(
                     done.errorCode() == Errors.NONE.code()
                             ? done.setResponses(rows)
                             : done.setErrorMessage(GroupCalls.shortened(done.errorMessage())));
         });
+    }
+
+    /** Q2.9: the coordinator answers UNKNOWN_TOPIC_OR_PARTITION for a restored topic that no member has read since. */
+    private CompletableFuture<DeleteShareGroupOffsetsResponseData> deleteKept(
+            String group, DeleteShareGroupOffsetsResponseData done) {
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (DeleteShareGroupOffsetsResponseTopic row : done.responses()) {
+            TopicState topic = image.get().topic(row.topicName());
+            Errors error = Errors.forCode(row.errorCode());
+            if (topic != null && (error == Errors.NONE || error == Errors.UNKNOWN_TOPIC_OR_PARTITION)) {
+                all = all.thenCompose(before -> calls.groups()
+                                .keptShareStates()
+                                .delete(group, one -> one.id().equals(topic.id())))
+                        .thenAccept(any -> {
+                            if (any) {
+                                row.setTopicId(KafkaIds.uuid(topic.id()))
+                                        .setErrorCode(Errors.NONE.code())
+                                        .setErrorMessage(null);
+                            }
+                        });
+            }
+        }
+        return all.thenApply(deleted -> done);
     }
 }

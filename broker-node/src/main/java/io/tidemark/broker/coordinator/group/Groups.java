@@ -128,6 +128,10 @@ public final class Groups implements AutoCloseable {
         return services.savedOffsets();
     }
 
+    public KeptShareStates keptShareStates() {
+        return new KeptShareStates(image, services.shareStates());
+    }
+
     /** True while the coordinator works off a deletion or a restore under that name. Its offsets must wait (R7.86). */
     public boolean isSettling(String topic) {
         ClusterImage told = hosted.told();
