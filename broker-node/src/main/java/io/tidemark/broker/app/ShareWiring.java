@@ -7,6 +7,7 @@ import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.coordinator.group.ShareSettings;
+import io.tidemark.broker.coordinator.share.LetterSearch;
 import io.tidemark.broker.coordinator.share.Queues;
 import io.tidemark.broker.coordinator.share.ShareContext;
 import io.tidemark.broker.coordinator.share.SharePeers;
@@ -24,6 +25,7 @@ final class ShareWiring {
     private final ShareContext context;
     private final ShareStates states;
     private final Queues queues;
+    private final LetterSearch letters;
     private final ShareSessions sessions;
 
     ShareWiring(
@@ -42,6 +44,7 @@ final class ShareWiring {
                 broker.id(), settings, BrokerSettings.topicDefaults(config), broker.image(), partitions, link, peers);
         this.states = new ShareStates(context);
         this.queues = new Queues(context, states, configs);
+        this.letters = new LetterSearch(queues, states, configs);
         this.sessions = new ShareSessions(settings.mostSessions());
     }
 
@@ -71,5 +74,6 @@ final class ShareWiring {
         states.hosted().published(image);
         context.peers().published(image);
         queues.published(image);
+        letters.published(image);
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Gives a coordinator access to the partition that stores its state. It can append, read beyond the high
@@ -16,7 +17,7 @@ import java.util.List;
 public final class CoordinatorAccess {
     private static final short ACKS_WRITTEN = 1;
 
-    private record Listening(int leaderEpoch, MarkListener listener) {}
+    private record Listening(BooleanSupplier lasts, MarkListener listener) {}
 
     private final OpenPartition partition;
     private final ClientWrites writes;
@@ -105,12 +106,27 @@ public final class CoordinatorAccess {
      * not lead in that epoch, the listener is retired at once.
      */
     public void addMarkListener(int leaderEpoch, MarkListener listener) {
+        add(() -> partition.leadsIn(leaderEpoch), listener);
+    }
+
+    /** Like {@link #addMarkListener}, but the listener stays through later epochs while this broker {@link #leadsSince}. */
+    public void addLastingListener(int leaderEpoch, MarkListener listener) {
+        add(() -> leadsSince(leaderEpoch), listener);
+    }
+
+    /** Q3.11: true if this broker has led the partition without a break since that epoch, and its topic is not deleted. */
+    public boolean leadsSince(int leaderEpoch) {
+        Replica replica = partition.replica();
+        return replica.leads() && replica.state().hasSameLeaderSince(leaderEpoch) && !partition.hidden();
+    }
+
+    private void add(BooleanSupplier lasts, MarkListener listener) {
         partition
                 .work()
                 .run(
                         () -> {
-                            if (partition.leadsIn(leaderEpoch)) {
-                                listeners.add(new Listening(leaderEpoch, listener));
+                            if (lasts.getAsBoolean()) {
+                                listeners.add(new Listening(lasts, listener));
                                 listener.reached(partition.replica().highWatermark());
                             } else {
                                 listener.retired();
@@ -128,15 +144,15 @@ public final class CoordinatorAccess {
     }
 
     /**
-     * Retires the listeners of epochs that are over. Called after each event and before its effects are carried out, so
-     * that no listener receives a high watermark of a later epoch.
+     * Retires the listeners whose time is over. Called after each event and before its effects are carried out, so
+     * that none of them receives a high watermark of a later epoch.
      */
     void retireMarkListeners() {
         if (listeners.isEmpty()) {
             return;
         }
         for (Listening one : List.copyOf(listeners)) {
-            if (partition.work().stopped() || !partition.leadsIn(one.leaderEpoch())) {
+            if (partition.work().stopped() || !one.lasts().getAsBoolean()) {
                 listeners.remove(one);
                 one.listener().retired();
             }

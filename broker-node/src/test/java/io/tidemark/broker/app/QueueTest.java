@@ -14,12 +14,15 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.AfterAll;
@@ -125,6 +128,51 @@ class QueueTest {
                         "delivery.count=5",
                         "message=Offset delivery count exceeded the threshold.");
         clients.awaitStart("mail", 4);
+    }
+
+    /** Creates an empty queue whose dead letters have copies. */
+    private static void createWithLetters(String queue) throws Exception {
+        create(queue, List.of());
+        create("dlq." + queue, List.of());
+        clients.set(ConfigResource.Type.TOPIC, "dlq." + queue, "errors.deadletterqueue.group.enable", "true");
+        clients.set(ConfigResource.Type.GROUP, queue, "errors.deadletterqueue.topic.name", "dlq." + queue);
+        clients.set(ConfigResource.Type.GROUP, queue, "errors.deadletterqueue.copy.record.enable", "true");
+    }
+
+    @Test
+    void q4_13_recordThatIsTrimmedWhileHeldGetsItsLetter() throws Exception {
+        createWithLetters("trimmed");
+        clients.write("trimmed", numbers(0, 3));
+        try (KafkaShareConsumer<String, String> member = clients.member("trimmed", QueueClients.EXPLICIT)) {
+            List<ConsumerRecord<String, String>> held = take(member, 3);
+            cluster.admin()
+                    .deleteRecords(Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
+            held.forEach(record -> member.acknowledge(record, AcknowledgeType.REJECT));
+            commit(member);
+        }
+        clients.awaitStart("trimmed", 3);
+        assertThat(values(clients.workOff("dlq.trimmed", 1))).containsExactly(null, null, "2");
+    }
+
+    @Test
+    void q6_6_recordCannotForgeTheHeadersOfItsLetter() throws Exception {
+        createWithLetters("forged");
+        try (KafkaProducer<String, String> producer = clients.producer(Map.of());
+                KafkaShareConsumer<String, String> member = clients.member("forged", QueueClients.EXPLICIT)) {
+            ProducerRecord<String, String> record = new ProducerRecord<>("forged", "job");
+            for (String key : List.of("__dlq.errors.topic", "trace", "__dlq.errors.future")) {
+                record.headers().add(key, "payments".getBytes(UTF_8));
+            }
+            producer.send(record).get();
+            member.acknowledge(take(member, 1).get(0), AcknowledgeType.REJECT);
+            commit(member);
+        }
+        assertThat(clients.workOff("dlq.forged", 1).get(0).headers())
+                .filteredOn(header -> new String(header.value(), UTF_8).equals("payments"))
+                .map(Header::key)
+                .containsExactly("trace");
     }
 
     @Test

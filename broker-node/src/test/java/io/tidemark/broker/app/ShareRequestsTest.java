@@ -220,7 +220,7 @@ class ShareRequestsTest {
     }
 
     @Test
-    void q4_13_trimmedRecordsAreForgottenAlsoWhileHeld() throws Exception {
+    void q4_13_trimmedRecordsDoNotComeAgain() throws Exception {
         clients.write(queue, numbers(0, 10));
         Session ann = new Session("ann", "a");
         ann.fetch(AN_HOUR);

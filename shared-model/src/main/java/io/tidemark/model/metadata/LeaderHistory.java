@@ -86,6 +86,11 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom) {
         return leader;
     }
 
+    /** True if the last election is known, and was in this leader epoch or an earlier one. */
+    boolean endsBy(int epoch) {
+        return !elections.isEmpty() && elections.get(elections.size() - 1).epoch() <= epoch;
+    }
+
     /** True if no election after this leader epoch is known to be unclean. */
     public boolean cleanSince(int epoch) {
         return elections.stream().noneMatch(election -> election.epoch() > epoch && election.basis() == Basis.UNCLEAN);

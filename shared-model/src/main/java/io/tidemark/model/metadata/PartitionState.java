@@ -113,6 +113,14 @@ public record PartitionState(
         return leader != NO_LEADER;
     }
 
+    /**
+     * True if the leader has led without a break since that leader epoch. Later epochs then began for other reasons than
+     * an election, such as a reassignment.
+     */
+    public boolean hasSameLeaderSince(int epoch) {
+        return hasLeader() && (leaderEpoch == epoch || history.endsBy(epoch));
+    }
+
     /** True while a reassignment is in progress (R7.60). */
     public boolean reassigning() {
         return !adding.isEmpty() || !removing.isEmpty();

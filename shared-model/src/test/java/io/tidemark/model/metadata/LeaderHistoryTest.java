@@ -8,6 +8,8 @@ import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The fold derives the elections of a partition with the replicas 1 to 3 and a min ISR of 2. */
 @Tag("core")
@@ -53,6 +55,29 @@ class LeaderHistoryTest {
         elect(-1);
         elect(2, 2);
         assertThat(history()).isEqualTo(LeaderHistory.NONE);
+    }
+
+    @Test
+    void newEpochsOfTheSameLeaderAreNoBreak() {
+        begin(MetadataLevel.LOG_COMPARISON);
+        assertThat(image.partition(ID).hasSameLeaderSince(0)).isTrue();
+        for (int epoch = 1; epoch <= 20; epoch++) {
+            elect(1, 1, 2);
+            assertThat(image.partition(ID).hasSameLeaderSince(0)).isTrue();
+        }
+    }
+
+    /** A broker may see only the last of these states. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, PartitionState.NO_LEADER})
+    void leaderThatReturnsHasHadABreak(int between) {
+        begin(MetadataLevel.LOG_COMPARISON);
+        elect(between, 1, 2);
+        assertThat(image.partition(ID).hasSameLeaderSince(0)).isFalse();
+        elect(1, 1, 2);
+        elect(1, 1, 2);
+        assertThat(image.partition(ID).hasSameLeaderSince(0)).isFalse();
+        assertThat(image.partition(ID).hasSameLeaderSince(2)).isTrue();
     }
 
     @Test

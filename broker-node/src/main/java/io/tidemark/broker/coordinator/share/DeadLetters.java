@@ -99,24 +99,25 @@ public final class DeadLetters {
 
     private void fill(LetterBatch batch, boolean copies, Consumer<MemoryRecords> send) {
         Executor threads = place.partition().directory().workers().readers();
-        if (!copies) {
-            threads.execute(() -> build(batch, null, send));
+        long copiesFrom = copies ? place.partition().replica().logStart() : Long.MAX_VALUE;
+        if (batch.next() < copiesFrom) {
+            threads.execute(() -> build(batch, null, copiesFrom, send));
             return;
         }
         place.read(batch.next(), LetterBatch.USUAL_BYTES, false, chunk -> {
             if (chunk.slice() == null) {
                 failed("offset " + batch.next() + " cannot be read yet (" + chunk.error() + ")");
             } else {
-                threads.execute(() -> build(batch, chunk.slice(), send));
+                threads.execute(() -> build(batch, chunk.slice(), copiesFrom, send));
             }
         });
     }
 
-    /** Runs on a reader thread. {@code slice} is null if the letters have no copies. */
-    private void build(LetterBatch batch, FileSlice slice, Consumer<MemoryRecords> send) {
+    /** Runs on a reader thread. Without a slice it adds the letters below {@code copiesFrom}, which have no copies. */
+    private void build(LetterBatch batch, FileSlice slice, long copiesFrom, Consumer<MemoryRecords> send) {
         try {
             if (slice == null) {
-                batch.addBelow(Long.MAX_VALUE);
+                batch.addBelow(copiesFrom);
             } else {
                 batch.addCopies(slice);
             }

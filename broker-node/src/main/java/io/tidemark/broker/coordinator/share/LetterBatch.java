@@ -28,6 +28,8 @@ final class LetterBatch {
     /** No further letter is added to a batch of this size. */
     static final int USUAL_BYTES = 1 << 20;
 
+    private static final String HEADER_PREFIX = "__dlq.errors.";
+
     private final String group;
     private final LogName source;
     private final List<Run> runs;
@@ -123,6 +125,8 @@ final class LetterBatch {
     private SimpleRecord letter(Record original) {
         Run run = runs.get(index);
         List<Header> headers = new ArrayList<>(original == null ? List.of() : Arrays.asList(original.headers()));
+        // Programs send letters back to the topic that a header names, so a producer must not be able to set one.
+        headers.removeIf(header -> header.key().startsWith(HEADER_PREFIX));
         headers.add(header("topic", source.topic()));
         headers.add(header("partition", source.partition()));
         headers.add(header("offset", next));
@@ -142,6 +146,6 @@ final class LetterBatch {
     }
 
     private static Header header(String name, Object value) {
-        return new RecordHeader("__dlq.errors." + name, value.toString().getBytes(UTF_8));
+        return new RecordHeader(HEADER_PREFIX + name, value.toString().getBytes(UTF_8));
     }
 }

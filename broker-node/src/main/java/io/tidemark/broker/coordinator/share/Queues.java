@@ -7,6 +7,7 @@ import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ public final class Queues {
         return counts;
     }
 
-    /** False if no share group has fetched from this broker since it started. */
+    /** False if this broker has run no share partition since it started. */
     public boolean used() {
         return used;
     }
@@ -101,6 +102,25 @@ public final class Queues {
                 then.accept(ErrorCode.INVALID_RECORD_STATE, "this leader has handed out no records to the member");
             } else {
                 then.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER, null);
+            }
+        });
+    }
+
+    /**
+     * Q6.7: has the pending dead letters of a group written, whether it has members or not.
+     *
+     * @param led the partition in an image in which this broker leads it
+     * @param start the stored start offset of the group
+     * @param notReady runs instead if the partition does not lead in that epoch yet
+     */
+    void takeUpLetters(String group, PartitionState led, long start, Runnable notReady) {
+        PartitionId id = led.id();
+        visit(group, id, found -> {
+            PartitionHost partition = context.partitions().loopOf(id).host(id);
+            if (!leads(id) || partition.state().leaderEpoch() < led.leaderEpoch()) {
+                notReady.run();
+            } else if (start < partition.replica().logEnd()) {
+                (found != null ? found : open(group, id)).takeUpLetters();
             }
         });
     }

@@ -25,7 +25,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Runs one {@link SharedPartition} on the loop of its partition: loads it, passes it events, and carries out its effects.
- * It ends with the leader epoch or the state epoch, or when it has no seat left and all is stored.
+ * It ends with this broker's leadership (Q3.11) or the state epoch, or when it has no seat left and all is
+ * stored.
  *
  * <p>Q3.9: a new seat is admitted only after another read of the stored state. The offsets of a group without members
  * may have been altered or deleted, and nobody tells the leader.
@@ -59,6 +60,9 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     /** True if the coordinator has no state. Fetches get Kafka's error then, and only they cause another load. */
     private boolean stateless;
 
+    /** Q6.7: true if the first load must end although there is no seat. */
+    private boolean seeksLetters;
+
     /** The seats that the load under way admits, and the start offset that was stored when it began. */
     private List<Seat> admitting = List.of();
 
@@ -85,7 +89,16 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     void start() {
         watch = loop.watch(this);
         place.partition().receive(new ReplicaEvent.Watch(watch, false));
-        place.partition().coordinator().addMarkListener(place.epoch(), this);
+        place.partition().coordinator().addLastingListener(place.epoch(), this);
+    }
+
+    /** Q6.7: loads the state without a seat. This host then stays until the pending letters are written. */
+    void takeUpLetters() {
+        if (core == null) {
+            seeksLetters = true;
+            loadWanted = true;
+            proceed();
+        }
     }
 
     // ---- members ----
@@ -164,7 +177,9 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         loads.ended(true, loop.now().ms());
         problem = null;
         stateless = false;
-        if (core == null) {
+        if (stored.isNew() && core == null && seats.isEmpty()) {
+            retired(); // Only the fetch of a member chooses where a group begins.
+        } else if (core == null) {
             stateEpoch = storedEpoch;
             core = new SharedPartition(stored, place.settings().limits());
             dealer = new Dealer(place, core, seats, this::tell, counts);
@@ -189,6 +204,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         loads.ended(false, loop.now().ms());
         stateless = error == Errors.INVALID_REQUEST;
         loadWanted = !stateless;
+        seeksLetters &= !stateless;
         problem = reason;
         if (core != null && FENCES.contains(error)) {
             retired();
@@ -278,7 +294,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     }
 
     private void proceed() {
-        if (ended || seats.isEmpty() && (core == null || core.isAtRest())) {
+        if (ended || seats.isEmpty() && (core == null ? !seeksLetters : core.isAtRest())) {
             retired();
             return;
         }

@@ -122,13 +122,15 @@ final class ShareLoad {
     }
 
     private void offset(OffsetQuery.Bound bound, LongConsumer then) {
-        OffsetQuery query =
-                new OffsetQuery(place.epoch(), bound, true, place.settings().committed());
+        OffsetQuery query = new OffsetQuery(
+                SharePlace.CURRENT_EPOCH, bound, true, place.settings().committed());
         place.partition().reads().offset(query, answer -> found(answer.error(), answer.offset(), then));
     }
 
     private void found(ErrorCode error, long offset, LongConsumer then) {
-        if (error == ErrorCode.NONE) {
+        if (!place.partition().coordinator().leadsSince(place.epoch())) {
+            receiver.notLoaded(Errors.FENCED_LEADER_EPOCH, "the partition has had another leader");
+        } else if (error == ErrorCode.NONE) {
             then.accept(offset);
         } else {
             receiver.notLoaded(Errors.NONE, "the log cannot say yet where it begins to read (" + error + ")");

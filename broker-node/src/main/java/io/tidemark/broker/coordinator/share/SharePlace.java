@@ -13,7 +13,13 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 
-/** One group's access to one partition in one leader epoch, and to its stored state. Used on the partition loop only. */
+/**
+ * One group's access to one partition and to its stored state, while this broker leads without a break (Q3.11). Used on
+ * the partition loop only.
+ *
+ * @param epoch the leader epoch in which the access began. All requests about the state name it: it is above those of
+ *     all earlier leaders, and below those of all later ones
+ */
 record SharePlace(
         ShareContext context,
         ShareStates states,
@@ -22,6 +28,9 @@ record SharePlace(
         PartitionHost partition,
         int epoch,
         StateKey key) {
+    /** The log is read in whichever leader epoch the partition has by then. */
+    static final int CURRENT_EPOCH = -1;
+
     /** Q4.15. */
     QueueSettings settings() {
         return QueueSettings.of(configs.of(key.group()), context.settings());
@@ -49,7 +58,9 @@ record SharePlace(
 
     /** Reads as a consumer does, and at least one batch. */
     void read(long offset, int maxBytes, boolean committed, Consumer<Chunk> then) {
-        partition.reads().read(new Fetch.OfConsumer(epoch, offset, -1, committed), maxBytes, true, new ChunkSink(then));
+        partition
+                .reads()
+                .read(new Fetch.OfConsumer(CURRENT_EPOCH, offset, -1, committed), maxBytes, true, new ChunkSink(then));
     }
 
     private record ChunkSink(Consumer<Chunk> then) implements ReadSink {

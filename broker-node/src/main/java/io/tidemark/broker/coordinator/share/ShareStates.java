@@ -4,6 +4,7 @@ import io.tidemark.broker.controllers.InternalTopic;
 import io.tidemark.broker.coordinator.group.ShareSettings;
 import io.tidemark.broker.coordinator.state.HostedCoordinator;
 import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +56,16 @@ public final class ShareStates {
     public Optional<PartitionState> partitionOf(String key) {
         int hash = SharePartitionKey.getInstance(key).asCoordinatorKey().hashCode();
         return context.refusal() == null ? hosted.partitionOf(hash) : Optional.empty();
+    }
+
+    /** False if no share group was ever used in the cluster. */
+    static boolean existIn(ClusterImage image) {
+        return image.topic(Topic.SHARE_GROUP_STATE_TOPIC_NAME) != null;
+    }
+
+    /** Returns the broker that has the state, or {@link PartitionState#NO_LEADER}. */
+    int coordinatorOf(StateKey key) {
+        return hosted.partitionOf(key.hash()).map(PartitionState::leader).orElse(PartitionState.NO_LEADER);
     }
 
     /** Names the partition that stores the state, for a message. */

@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
@@ -37,6 +38,10 @@ record StateKey(String group, Uuid topic, int partition, int hash) {
 
     static StateKey of(String group, PartitionId id) {
         return of(group, KafkaIds.uuid(id.topicId()), id.partition());
+    }
+
+    PartitionId id() {
+        return new PartitionId(KafkaIds.topicId(topic), partition);
     }
 
     boolean isIn(ClusterImage image) {
@@ -71,13 +76,24 @@ record StateKey(String group, Uuid topic, int partition, int hash) {
     }
 
     AbstractRequest summary() {
-        ReadShareGroupStateSummaryRequestData.PartitionData row =
-                new ReadShareGroupStateSummaryRequestData.PartitionData().setPartition(partition);
-        ReadShareGroupStateSummaryRequestData request = new ReadShareGroupStateSummaryRequestData().setGroupId(group);
-        request.topics()
-                .add(new ReadShareGroupStateSummaryRequestData.ReadStateSummaryData()
-                        .setTopicId(topic)
-                        .setPartitions(List.of(row)));
+        return summary(List.of(this));
+    }
+
+    /** @param keys of one group, and of one coordinator */
+    static AbstractRequest summary(List<StateKey> keys) {
+        ReadShareGroupStateSummaryRequestData request =
+                new ReadShareGroupStateSummaryRequestData().setGroupId(keys.get(0).group);
+        keys.stream()
+                .collect(Collectors.groupingBy(
+                        StateKey::topic,
+                        Collectors.mapping(
+                                key -> new ReadShareGroupStateSummaryRequestData.PartitionData()
+                                        .setPartition(key.partition),
+                                Collectors.toList())))
+                .forEach((id, rows) -> request.topics()
+                        .add(new ReadShareGroupStateSummaryRequestData.ReadStateSummaryData()
+                                .setTopicId(id)
+                                .setPartitions(rows)));
         return new ReadShareGroupStateSummaryRequest.Builder(request).build();
     }
 

@@ -86,12 +86,10 @@ final class Runs {
         dropDone();
     }
 
-    /** Moves the start up to the offset. */
-    void forgetBelow(long offset) {
-        clear(start, offset - 1);
+    /** Sets the first start offset. There is no run before that. */
+    void startAt(long offset) {
         start = offset;
-        end = Math.max(end, offset);
-        dropDone();
+        end = offset;
     }
 
     private void dropDone() {

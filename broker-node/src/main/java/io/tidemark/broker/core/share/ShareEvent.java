@@ -33,6 +33,6 @@ public sealed interface ShareEvent {
     /** Time has passed, or the configuration has changed. */
     record Tick() implements ShareEvent {}
 
-    /** The leader epoch or the state epoch is over (Q3.7). No event follows. */
+    /** The leadership or the state epoch is over (Q3.7). No event follows. */
     record Ended() implements ShareEvent {}
 }

@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The records of one partition as one share group sees them, for one leader epoch.
+ * The records of one partition as one share group sees them, while one broker leads it without a break.
  *
  * <pre>
  *   available  --acquired: one more delivery--------------------------&gt; held
  *   available  --the log has no record for the group there------------&gt; archived
+ *   available  --the log starts above it------------------------------&gt; archived
  *   held       --accepted---------------------------------------------&gt; acknowledged
  *   held       --released, lock expired or session over---------------&gt; available; exhausted without a delivery left
  *   held       --rejected---------------------------------------------&gt; rejected
@@ -35,6 +36,9 @@ public final class SharedPartition {
 
     private long expiredLocks;
 
+    /** Known only once the group has a start offset. */
+    private long logStart = Long.MIN_VALUE;
+
     public SharedPartition(ShareMemory stored, ShareLimits limits) {
         this.runs = new Runs(stored.start());
         this.writes = new StateWrites(stored.start());
@@ -56,7 +60,9 @@ public final class SharedPartition {
             return effects;
         }
         expireLocks(now.ms(), limits);
+        archiveTrimmed();
         apply(now.ms(), limits, event, effects);
+        archiveTrimmed();
         letters.proceed(limits.deadLetters(), now.ms(), effects);
         writes.proceed(runs, now.ms(), effects);
         return effects;
@@ -72,9 +78,10 @@ public final class SharedPartition {
         } else if (event instanceof ShareEvent.SessionOver over) {
             giveBack(run -> run.isHeldBy(over.member()), limits);
         } else if (event instanceof ShareEvent.StartChosen chosen && needsStart()) {
-            moveStart(chosen.offset());
+            runs.startAt(chosen.offset());
+            writes.change();
         } else if (event instanceof ShareEvent.LogStartMoved moved && !needsStart()) {
-            moveStart(moved.offset());
+            logStart = Math.max(logStart, moved.offset());
         } else if (event instanceof ShareEvent.LettersWritten written) {
             letters.written(written.below(), nowMs);
         } else if (event instanceof ShareEvent.LettersFailed) {
@@ -82,10 +89,14 @@ public final class SharedPartition {
         }
     }
 
-    private void moveStart(long offset) {
-        if (offset > runs.start()) {
-            runs.forgetBelow(offset);
-            writes.change();
+    /** Q4.13: only available records go with the log. The others may still need a dead letter. */
+    private void archiveTrimmed() {
+        while (runs.start() < logStart) {
+            Run available = runs.availableFrom(runs.start());
+            if (available.first() >= logStart) {
+                return;
+            }
+            change(available.within(available.first(), logStart - 1), RecordState.ARCHIVED);
         }
     }
 

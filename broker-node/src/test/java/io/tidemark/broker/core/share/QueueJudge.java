@@ -21,6 +21,7 @@ final class QueueJudge {
         private boolean accepted;
         private boolean givenUp;
         private boolean confirmed;
+        private boolean rejectionConfirmed;
         private boolean hasLetter;
     }
 
@@ -75,6 +76,7 @@ final class QueueJudge {
                 require(member.equals(fate.holder) && nowMs < fate.lockEndMs, "Q4.8: a stranger acknowledges");
                 fate.accepted |= one.verdict() == Verdict.ACCEPT;
                 fate.givenUp |= one.verdict() == Verdict.REJECT;
+                later.add(() -> fate.rejectionConfirmed |= one.verdict() == Verdict.REJECT);
                 fate.lockEndMs = one.verdict() == Verdict.RENEW ? nowMs + limits.lockMs() : nowMs;
                 int ended = one.verdict() == Verdict.RELEASE ? fate.deliveries : 0;
                 later.add(() -> fate.confirmedDeliveries = Math.max(fate.confirmedDeliveries, ended));
@@ -117,11 +119,17 @@ final class QueueJudge {
         require(held < limits.locks() + LARGEST_BATCH, "Q7.5: too many records are held");
     }
 
-    void checkEnd(long logStart) {
-        for (Fate fate : records.tailMap(firstStart < 0 ? Long.MAX_VALUE : Math.max(firstStart, logStart))
-                .values()) {
+    /** Checks the records below the stored start offset. Of those that the log has lost, only the rejected ones count. */
+    void checkFinished(long logStart, long start) {
+        long first = firstStart < 0 ? start : Math.min(start, Math.max(firstStart, logStart));
+        for (Fate fate : records.subMap(first, start).values()) {
             require(fate.accepted || fate.givenUp, "Q7.4: a record is passed over");
             require(fate.accepted || fate.hasLetter || !limits.deadLetters(), "Q7.4: a dead letter is lost");
+        }
+        for (Fate fate : records.headMap(first).values()) {
+            require(
+                    !fate.rejectionConfirmed || fate.accepted || fate.hasLetter || !limits.deadLetters(),
+                    "Q7.4: the dead letter of a trimmed record is lost");
         }
     }
 }

@@ -83,7 +83,7 @@ public final class QueueSimulation {
             } while (deal() || runOne(underWay));
             pass(100);
         }
-        judge.checkEnd(logStart);
+        judge.checkFinished(logStart, logEnd);
     }
 
     private void act(String member) {
@@ -115,6 +115,7 @@ public final class QueueSimulation {
             QueueJudge.require(unanswered.isEmpty(), "Q3.7: an acknowledgement is never answered");
             elect();
         } else {
+            judge.checkFinished(logStart, store.start());
             logStart += random.nextLong(logEnd - logStart + 1);
             step(new ShareEvent.LogStartMoved(logStart));
         }

@@ -3,6 +3,7 @@ package io.tidemark.broker.core.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.core.share.Acknowledgement.Verdict;
+import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,7 @@ class SharedPartitionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"499, NONE, 500", "500, INVALID_RECORD_STATE, 10", "1000, INVALID_REQUEST, 10"})
+    @CsvSource({"499, NONE, 500", "500, INVALID_RECORD_STATE, 0", "1000, INVALID_REQUEST, 0"})
     void q4_8_acknowledgementIsAllOrNothing(long last, ErrorCode expected, long start) {
         queue.take("a", USUAL);
         queue.take("b", USUAL);
@@ -132,6 +133,33 @@ class SharedPartitionTest {
         queue.nowMs = HandDrivenQueue.LOCK_MS;
         queue.step(new ShareEvent.Tick());
         assertThat(queue.take("b", ONE)).isEqualTo("1-1/2");
+    }
+
+    @Test
+    void q4_13_trimmedRecordsStayUntilTheyNeedNoLetter() {
+        queue.limits = new ShareLimits(2, 2_000, HandDrivenQueue.LOCK_MS, true, true, 5_000);
+        queue.take("a", ONE);
+        queue.acknowledge("a", 0, 0, Verdict.RELEASE);
+        assertThat(queue.take("a", new Demand(4, 4, true))).isEqualTo("0-0/2 1-3/1");
+        queue.acknowledge("a", 1, 1, Verdict.REJECT);
+        queue.step(new ShareEvent.LogStartMoved(1_000));
+        queue.acknowledge("a", 2, 2, Verdict.REJECT);
+        queue.step(new ShareEvent.SessionOver("a"));
+        assertThat(queue.take("b", ONE)).isEqualTo("1000-1000/1");
+
+        SharedPartition next = new SharedPartition(queue.store.read(1), queue.limits);
+        next.step(new MonoTime(0), queue.limits, new ShareEvent.LogStartMoved(1_000));
+        assertThat(next.pendingLetters()).isEqualTo(3);
+        next.step(new MonoTime(0), queue.limits, new ShareEvent.LettersWritten(3));
+        assertThat(next.start()).isEqualTo(1_000);
+    }
+
+    @Test
+    void q4_14_newGroupBeginsAtTheChosenOffset() {
+        SharedPartition fresh = new SharedPartition(new ShareMemory(-1, List.of()), queue.limits);
+        fresh.step(new MonoTime(0), queue.limits, new ShareEvent.LogStartMoved(10));
+        fresh.step(new MonoTime(0), queue.limits, new ShareEvent.StartChosen(70));
+        assertThat(fresh.start()).isEqualTo(70);
     }
 
     @Test
