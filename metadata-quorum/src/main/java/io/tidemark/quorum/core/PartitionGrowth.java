@@ -99,10 +99,11 @@ final class PartitionGrowth {
         TopicState topic = image.topic(wanted.name());
         int present = topic.partitions().size();
         int replicationFactor = replicationFactor(topic);
+        placement.beginTopic(topic.partitions(), wanted.count() - present);
         for (int number = present; number < wanted.count(); number++) {
             List<Integer> replicas = wanted.assignment().isEmpty()
                     ? placement.next(replicationFactor)
-                    : wanted.assignment().get(number - present);
+                    : placement.chosen(wanted.assignment().get(number - present));
             records.add(new PartitionCreated(ReplicaLists.firstState(
                     image,
                     new PartitionId(topic.id(), number),

@@ -1,63 +1,60 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.model.metadata.BalanceSettings;
+import io.tidemark.model.metadata.BrokerShares;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.quorum.core.PlacementPool.Broker;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /**
- * Chooses the brokers for the replicas of new partitions (R7.82).
- *
- * <p>The racks form a circle, ordered by name, and the brokers of each rack form a circle, too. Each partition starts
- * at the rack after the one where the partition before it started, and takes one replica per rack, round and round.
- * When a rack has provided a leader, its circle moves on by one broker. The first replica is unfenced; fenced brokers
- * are used only when their rack has no unfenced one left. The first rack is random, and the brokers of each rack are
- * shuffled again after as many partitions as there are unfenced brokers, so that not always the same ones share
- * partitions.
+ * Places the new partitions of one command (R7.82): decides which brokers may get them, and keeps their counts. {@link
+ * PlacementPool} chooses among them.
  */
 final class ReplicaPlacement {
-    /** The brokers of one rack: the unfenced ones before the fenced ones, each group from {@code start} on. */
-    private static final class Rack {
-        final List<Integer> unfenced = new ArrayList<>();
-        final List<Integer> fenced = new ArrayList<>();
-        int start;
-        int taken;
-
-        boolean hasMore() {
-            return taken < unfenced.size() + fenced.size();
-        }
-
-        int take() {
-            int position = taken++;
-            return position < unfenced.size()
-                    ? unfenced.get((start + position) % unfenced.size())
-                    : fenced.get((start + position - unfenced.size()) % fenced.size());
-        }
-    }
-
-    private final List<Rack> racks;
-    private final Seeded chance;
-    private final int unfenced;
-    private final int usable;
-    private int nextRack;
-    private int untilDeal;
-    /** The same without the brokers that should get no partitions; null if there are none. */
-    private ReplicaPlacement choosier;
-    /** The racks that {@link #choosier} must span, as far as a partition has replicas. */
-    private int racksToKeep;
+    private final Map<Integer, Broker> usable = new TreeMap<>();
     /** The brokers that are left out because all their directories are cordoned. */
-    private List<Integer> cordoned = List.of();
+    private final List<Integer> cordoned = new ArrayList<>();
 
-    private ReplicaPlacement(List<Rack> racks, Seeded chance) {
-        this.racks = racks;
-        this.chance = chance;
-        this.unfenced = racks.stream().mapToInt(rack -> rack.unfenced.size()).sum();
-        this.usable =
-                unfenced + racks.stream().mapToInt(rack -> rack.fenced.size()).sum();
-        this.nextRack = racks.isEmpty() ? 0 : chance.below(racks.size());
+    private final PlacementPool all;
+    private final PlacementPool staying;
+    /** The staying brokers that are not full. */
+    private final PlacementPool roomy;
+
+    private int left;
+
+    private ReplicaPlacement(ClusterImage image, Set<Integer> full, Seeded chance) {
+        Map<String, Integer> racks = new HashMap<>();
+        for (BrokerState state : new TreeMap<>(image.brokers()).values()) {
+            if (image.disks().isCordoned(state.id())) {
+                cordoned.add(state.id());
+            } else if (state.fenced() || !state.shuttingDown()) {
+                racks.putIfAbsent(state.rack(), racks.size());
+                Broker broker = new Broker(
+                        state.id(),
+                        racks.get(state.rack()),
+                        state.fenced(),
+                        image.retiring().contains(state.id()));
+                BrokerShares.Share share = image.shares().of(state.id());
+                broker.replicas = share.replicas();
+                broker.leaders = share.leaders();
+                usable.put(state.id(), broker);
+            }
+        }
+        boolean avoidsGaps = avoidsGaps(image);
+        this.all = new PlacementPool(those(broker -> true), avoidsGaps, chance);
+        this.staying = new PlacementPool(those(broker -> !broker.retiring), avoidsGaps, chance);
+        this.roomy =
+                new PlacementPool(those(broker -> !broker.retiring && !full.contains(broker.id)), avoidsGaps, chance);
     }
 
     /**
@@ -65,47 +62,45 @@ final class ReplicaPlacement {
      * return, like any fenced one. Retiring and full brokers are left out while the others suffice.
      */
     static ReplicaPlacement over(ClusterImage image, Set<Integer> full, Seeded chance) {
-        ReplicaPlacement all = without(image, id -> false, chance);
-        all.cordoned = image.brokers().keySet().stream()
-                .filter(image.disks()::isCordoned)
-                .sorted()
-                .toList();
-        if (!full.isEmpty() || !image.retiring().isEmpty()) {
-            ReplicaPlacement staying = without(image, image.retiring()::contains, chance);
-            all.choosier = staying;
-            staying.choosier =
-                    without(image, id -> full.contains(id) || image.retiring().contains(id), chance);
-            staying.racksToKeep = staying.racks.size();
-        }
-        return all;
+        return new ReplicaPlacement(image, full, chance);
     }
 
-    private static ReplicaPlacement without(ClusterImage image, IntPredicate avoided, Seeded chance) {
-        TreeMap<String, Rack> racks = new TreeMap<>();
-        TreeMap<Integer, BrokerState> inOrder = new TreeMap<>();
-        image.brokers().forEach(inOrder::put);
-        for (BrokerState broker : inOrder.values()) {
-            if ((broker.fenced() || !broker.shuttingDown())
-                    && !avoided.test(broker.id())
-                    && !image.disks().isCordoned(broker.id())) {
-                Rack rack = racks.computeIfAbsent(broker.rack(), name -> new Rack());
-                (broker.fenced() ? rack.fenced : rack.unfenced).add(broker.id());
-            }
-        }
-        return new ReplicaPlacement(new ArrayList<>(racks.values()), chance);
+    /**
+     * A gap is no reason to crowd a topic onto few brokers if the balancer only advises, or is closing the gap with older
+     * partitions, as for a new broker.
+     */
+    private static boolean avoidsGaps(ClusterImage image) {
+        return image.level() >= MetadataLevel.BALANCER
+                && BalanceSettings.of(image).on()
+                && image.reassigning().stream()
+                        .noneMatch(id -> image.partition(id).placing().move() == MoveReason.EVEN);
+    }
+
+    private List<Broker> those(Predicate<Broker> wanted) {
+        return usable.values().stream().filter(wanted).toList();
     }
 
     /** Returns why that many replicas cannot be placed, or null if they can. */
     String problem(int replicationFactor) {
-        if (replicationFactor > usable) {
+        if (replicationFactor > all.size()) {
             return "the replication factor " + replicationFactor + " is larger than the number of live brokers, "
-                    + usable
+                    + all.size()
                     + (cordoned.isEmpty()
                             ? ""
                             : "; the brokers " + cordoned
                                     + " do not count until their cordoned.log.dirs leaves a directory free");
         }
-        return unfenced == 0 ? "all brokers are fenced or shutting down" : null;
+        return all.unfenced() == 0 ? "all brokers are fenced or shutting down" : null;
+    }
+
+    /** Turns to a topic that has the partitions {@code present}, and gets that many more. */
+    void beginTopic(Iterable<PartitionState> present, int more) {
+        left = more;
+        for (Broker broker : usable.values()) {
+            broker.topicLeaders = 0;
+            broker.topicFollowers = 0;
+        }
+        present.forEach(state -> count(PartitionChange.without(state.replicas(), state.removing()), 0));
     }
 
     /**
@@ -113,40 +108,34 @@ final class ReplicaPlacement {
      * #problem} is null.
      */
     List<Integer> next(int replicationFactor) {
-        if (choosier != null
-                && choosier.unfenced >= replicationFactor
-                && choosier.racks.size() >= Math.min(replicationFactor, racksToKeep)) {
-            return choosier.next(replicationFactor);
-        }
-        dealWhenDue();
-        int at = nextRack;
-        while (racks.get(at).unfenced.isEmpty()) {
-            at = (at + 1) % racks.size();
-        }
-        Rack leading = racks.get(at);
-        nextRack = (at + 1) % racks.size();
-        List<Integer> replicas = new ArrayList<>(replicationFactor);
-        racks.forEach(rack -> rack.taken = 0);
-        while (replicas.size() < replicationFactor) {
-            Rack rack = racks.get(at);
-            if (rack.hasMore()) {
-                replicas.add(rack.take());
-            }
-            at = (at + 1) % racks.size();
-        }
-        leading.start++;
-        return List.copyOf(replicas);
+        boolean roomySuffice =
+                roomy.unfenced() >= replicationFactor && roomy.racks() >= Math.min(replicationFactor, staying.racks());
+        PlacementPool pool = roomySuffice ? roomy : staying.unfenced() >= replicationFactor ? staying : all;
+        return chosen(pool.next(replicationFactor, left).stream()
+                .map(broker -> broker.id)
+                .toList());
     }
 
-    private void dealWhenDue() {
-        if (untilDeal == 0) {
-            for (Rack rack : racks) {
-                chance.shuffle(rack.unfenced);
-                chance.shuffle(rack.fenced);
-                rack.start = 0;
+    /** Counts the replicas of the next partition, which a client may have chosen, and returns them. */
+    List<Integer> chosen(List<Integer> replicas) {
+        left--;
+        count(replicas, 1);
+        return replicas;
+    }
+
+    /** @param added 1 for a new partition; 0 for one that the counts of the cluster include */
+    private void count(List<Integer> replicas, int added) {
+        for (int place = 0; place < replicas.size(); place++) {
+            Broker broker = usable.get(replicas.get(place));
+            if (broker != null) {
+                broker.replicas += added;
+                if (place == 0) {
+                    broker.leaders += added;
+                    broker.topicLeaders++;
+                } else {
+                    broker.topicFollowers++;
+                }
             }
-            untilDeal = unfenced;
         }
-        untilDeal--;
     }
 }

@@ -89,10 +89,11 @@ final class TopicCreation {
                         new ConfigSet(ConfigResource.topic(topic.name()), key, TopicConfigRules.stored(key, value))));
         int count = TopicRows.count(topic, settings);
         int replicationFactor = replicationFactor(topic);
+        placement.beginTopic(List.of(), count);
         for (int partition = 0; partition < count; partition++) {
             List<Integer> replicas = topic.assignment().isEmpty()
                     ? placement.next(replicationFactor)
-                    : topic.assignment().get(partition);
+                    : placement.chosen(topic.assignment().get(partition));
             records.add(new PartitionCreated(ReplicaLists.firstState(
                     image,
                     new PartitionId(id, partition),

@@ -36,6 +36,7 @@ public final class ClusterImage {
             PersistentHashMap.empty(),
             PersistentHashMap.empty(),
             PersistentHashMap.empty(),
+            BrokerShares.EMPTY,
             PersistentHashSet.empty(),
             PersistentHashSet.empty(),
             AccessState.EMPTY,
@@ -64,6 +65,7 @@ public final class ClusterImage {
      */
     private final ImMap<Integer, ImSet<PartitionId>> byBroker;
 
+    private final BrokerShares shares;
     private final ImSet<PartitionId> leaderless;
     private final ImSet<PartitionId> reassigning;
     private final AccessState access;
@@ -89,6 +91,7 @@ public final class ClusterImage {
             ImMap<String, TopicId> topicIds,
             ImMap<ConfigResource, ImMap<String, String>> configs,
             ImMap<Integer, ImSet<PartitionId>> byBroker,
+            BrokerShares shares,
             ImSet<PartitionId> leaderless,
             ImSet<PartitionId> reassigning,
             AccessState access,
@@ -109,6 +112,7 @@ public final class ClusterImage {
         this.topicIds = topicIds;
         this.configs = configs;
         this.byBroker = byBroker;
+        this.shares = shares;
         this.leaderless = leaderless;
         this.reassigning = reassigning;
         this.access = access;
@@ -148,6 +152,7 @@ public final class ClusterImage {
                 EMPTY.topicIds,
                 EMPTY.configs,
                 EMPTY.byBroker,
+                EMPTY.shares,
                 EMPTY.leaderless,
                 EMPTY.reassigning,
                 EMPTY.access,
@@ -337,6 +342,10 @@ public final class ClusterImage {
     public Set<PartitionId> partitionsOf(int brokerId) {
         ImSet<PartitionId> partitions = byBroker.get(brokerId);
         return partitions == null ? PersistentHashSet.empty() : partitions;
+    }
+
+    public BrokerShares shares() {
+        return shares;
     }
 
     /** Partitions without a leader. */

@@ -25,6 +25,7 @@ public final class ImageBuilder {
     private ImMap<String, TopicId> topicIds;
     private ImMap<ConfigResource, ImMap<String, String>> configs;
     private ImMap<Integer, ImSet<PartitionId>> byBroker;
+    private BrokerShares shares;
     private ImSet<PartitionId> leaderless;
     private ImSet<PartitionId> reassigning;
     private AccessState access;
@@ -47,6 +48,7 @@ public final class ImageBuilder {
         this.topicIds = image.topicIdMap();
         this.configs = image.configMap();
         this.byBroker = image.byBrokerMap();
+        this.shares = image.shares();
         this.leaderless = image.leaderlessSet();
         this.reassigning = image.reassigningSet();
         this.access = image.access();
@@ -77,6 +79,7 @@ public final class ImageBuilder {
                 topicIds,
                 configs,
                 byBroker,
+                shares,
                 leaderless,
                 reassigning,
                 access,
@@ -279,6 +282,7 @@ public final class ImageBuilder {
                 "topic %s exists already",
                 topic.name());
         store(topic);
+        shares = shares.count(topic, 1);
         topicIds = topic.hidden() ? topicIds : topicIds.assoc(topic.name(), topic.id());
         valueDigest += StateDigest.ofTopic(topic);
     }
@@ -320,6 +324,7 @@ public final class ImageBuilder {
             configs = configs.without(resource);
         }
         valueDigest -= StateDigest.ofTopic(topic);
+        shares = shares.count(topic, -1);
         topics = topics.without(topic.id());
         hidden = hidden.without(topic.id());
         topicIds = topicIds.without(topic.name());
@@ -339,6 +344,7 @@ public final class ImageBuilder {
         check(after);
         valueDigest += StateDigest.of(after) - (before == null ? 0 : StateDigest.of(before));
         store(topic.with(after));
+        shares = topic.hidden() ? shares : shares.changed(before, after);
         if (before == null || !before.replicas().equals(after.replicas())) {
             if (before != null) {
                 before.replicas().stream()

@@ -105,8 +105,7 @@ final class Evening {
             double[] levels =
                     nodes.stream().mapToDouble(node -> node.level(load)).toArray();
             double mean = layout.mean(load);
-            double least =
-                    Math.max(Math.nextUp(mean * (closing ? ENDS : BEGINS)), closing ? load.finest() : load.floor);
+            double least = closing ? load.closedGap(mean) : load.wideGap(mean);
             BitSet skipped = closing ? tried.get(load) : new BitSet();
             for (int low = 0; low < levels.length; low++) {
                 boolean receives = !closing
@@ -214,6 +213,8 @@ final class Evening {
             why = "the disk of broker " + gap.low().id + " would be filled beyond 80 %";
         } else if (fitting.stream().anyMatch(part -> part.state.placing().pinned())) {
             why = "clients have placed the partitions that could move; 'tidemark balance unpin' frees them";
+        } else if (fitting.stream().anyMatch(part -> part.isNew)) {
+            why = "the partitions that could move are less than ten minutes old";
         } else if (fitting.stream().noneMatch(Part::isFree)) {
             why = "the partitions that could move are being reassigned, or lack a replica in sync";
         } else {

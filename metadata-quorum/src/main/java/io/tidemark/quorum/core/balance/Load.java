@@ -3,7 +3,7 @@ package io.tidemark.quorum.core.balance;
 import java.util.List;
 
 /** The loads that the balancer evens out between brokers. */
-enum Load {
+public enum Load {
     BYTES("the bytes on their disks", 1 << 30),
     WRITES("their write rates", 1e6),
     REPLICAS("their numbers of replicas", 10),
@@ -21,6 +21,16 @@ enum Load {
     Load(String words, double floor) {
         this.words = words;
         this.floor = floor;
+    }
+
+    /** Returns the smallest gap between two brokers at which moves begin. */
+    public double wideGap(double mean) {
+        return Math.max(Math.nextUp(mean * Evening.BEGINS), floor);
+    }
+
+    /** Returns the smallest gap that moves close once they have begun. */
+    public double closedGap(double mean) {
+        return Math.max(Math.nextUp(mean * Evening.ENDS), finest());
     }
 
     /** Once moves have begun, they close a gap down to this. */

@@ -15,6 +15,8 @@ final class Part {
     final Node[] replicas;
     /** False if it has a move already, or no leader to copy from. */
     boolean movable;
+    /** True while it stays where the controller has just placed it; see {@link NewPartitions}. */
+    boolean isNew;
 
     Part(TopicState topic, PartitionState state, Loads loads) {
         Loads.OfPartition known = loads.of(state.id());
@@ -30,6 +32,7 @@ final class Part {
     /** True if a move that is not urgent may take it. */
     boolean isFree() {
         return movable
+                && !isNew
                 && !state.placing().pinned()
                 && !topic.hidden()
                 && state.isr().size() == replicas.length;

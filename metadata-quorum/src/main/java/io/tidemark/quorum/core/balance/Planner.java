@@ -50,6 +50,7 @@ final class Planner {
 
     private Plan plan(WallTime wall) {
         timers.seeBrokers(layout, nowMs);
+        timers.newPartitions = timers.newPartitions.mark(layout, nowMs);
         List<Node> lost = lost();
         List<Move> begun = new RunningMoves(layout, timers, nowMs, node -> acts && lost.contains(node), obstacles::add)
                 .corrections();

@@ -33,6 +33,8 @@ final class Timers {
     /** The last progress of moves that were cancelled for lack of more. */
     final Map<PartitionId, Progress> stalled = new HashMap<>();
 
+    NewPartitions newPartitions = NewPartitions.UNKNOWN;
+
     Timers(long beganMs) {
         this.beganMs = beganMs;
     }
@@ -48,6 +50,7 @@ final class Timers {
         copy.progress.putAll(progress);
         copy.stalled.putAll(stalled);
         copy.filling.addAll(filling);
+        copy.newPartitions = newPartitions;
         return copy;
     }
 

@@ -201,6 +201,24 @@ final class LoadedCluster {
         image.topic(name).partitions().forEach(state -> traffic.put(state.id(), new Traffic(bytes, 0, 0)));
     }
 
+    void emptyTopic(String name, int partitions, int replicationFactor) {
+        run(new QuorumCommand.CreateTopics(
+                List.of(new QuorumCommand.NewTopic(name, partitions, replicationFactor, List.of(), Map.of())),
+                false,
+                ""));
+        startEmpty(name);
+    }
+
+    void grow(String name, int partitions) {
+        run(new QuorumCommand.CreatePartitions(
+                List.of(new QuorumCommand.Growth(name, partitions, List.of())), false, ""));
+        startEmpty(name);
+    }
+
+    private void startEmpty(String name) {
+        image.topic(name).partitions().forEach(state -> traffic.putIfAbsent(state.id(), new Traffic(0, 0, 0)));
+    }
+
     /** Topics differ in size by a log-normal factor, their partitions by a smaller one, and they keep 2 to 24 hours. */
     void skewedTopics(int partitions) {
         while (traffic.size() < partitions) {
