@@ -59,7 +59,7 @@ role_in() {
 
 start_from_env() {
   local logs=${LOG_DIR:-$STATE/logs} role
-  role=${KAFKA_PROCESS_ROLES:-$(role_in /mnt/shared/config/server.properties)}
+  role=${KAFKA_PROCESS_ROLES:-${KAFKA_CFG_PROCESS_ROLES:-$(role_in /mnt/shared/config/server.properties)}}
   [[ $role == controller ]] || role=broker
   require_java
   require_class_path

@@ -75,6 +75,7 @@ public record BrokerConfig(
         Listeners listeners = Listeners.read(reader);
         reader.oneOf("ssl.engine");
         SecurityConfig security = SecurityConfig.read(reader, listeners.bound());
+        IgnoredSecurity.refuse(reader, listeners.bound());
         return new BrokerConfig(
                 nodeId,
                 roles,

@@ -13,18 +13,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Reads typed values from a set of properties, with the defaults and limits of {@link Keys}. An invalid value is
  * recorded and replaced by a placeholder, so that reading continues and {@link #finish} reports all problems at once.
  */
 public final class ConfigReader {
+    private static final Pattern WITH_SECRET = Pattern.compile("(?i)(password|secret|\\.key|jaas\\.config)\\s*=");
+
     private final String source;
     private final Map<String, String> values;
     private final Set<String> asked = new TreeSet<>();
     /** Keys whose values came from elsewhere, and may be secrets. */
     private final Set<String> references = new TreeSet<>();
 
+    private final Set<String> invalid = new TreeSet<>();
     private final Map<String, String> computed = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -110,6 +114,13 @@ public final class ConfigReader {
     public boolean has(String key) {
         asked.add(key);
         return values.containsKey(key);
+    }
+
+    /** True if such a key has a value, for all listeners or for one. */
+    public boolean hasKeyEndingWith(String end) {
+        return values.entrySet().stream()
+                .anyMatch(entry ->
+                        entry.getKey().endsWith(end) && !entry.getValue().isEmpty());
     }
 
     /** Reads a whole number that fits an int. */
@@ -211,7 +222,12 @@ public final class ConfigReader {
         try {
             return parser.apply(text);
         } catch (IllegalArgumentException e) {
-            problem(key + (references.contains(key) ? "" : " = '" + text + "'") + ": " + e.getMessage());
+            invalid.add(key);
+            if (WITH_SECRET.matcher(text).find()) {
+                problem(key + ": its value contains a setting with a secret; give each key a line of its own");
+            } else {
+                problem(key + (references.contains(key) ? "" : " = '" + text + "'") + ": " + e.getMessage());
+            }
             return fallback;
         }
     }
@@ -232,6 +248,26 @@ public final class ConfigReader {
         if (!problems.contains(problem)) {
             problems.add(problem);
         }
+    }
+
+    /** Records the problem of a key, which then causes no warning. */
+    void refuse(String key, String problem) {
+        asked.add(key);
+        problem(key + ": " + problem);
+    }
+
+    /** True if the value of the key was read and replaced by a placeholder. */
+    public boolean isInvalid(String key) {
+        return invalid.contains(key);
+    }
+
+    /** Returns a warning for each path that seems to end with a comment, which a properties file takes as part of it. */
+    public List<String> commentsInPaths() {
+        return values.keySet().stream()
+                .filter(key -> SavedText.isPath(key) && values.get(key).matches("(?s).*\\s#.*"))
+                .map(key -> key + ": the text from ' #' on is part of the path; if it is a comment, give it a line of"
+                        + " its own, and rename a folder that was created with it")
+                .toList();
     }
 
     /** Returns harmless findings that should be logged. Complete after {@link #finish}. */
@@ -264,6 +300,7 @@ public final class ConfigReader {
                                 () -> unknown.add(key));
             }
         }
+        warnings.addAll(commentsInPaths());
         if (!idle.isEmpty()) {
             warnings.add("these keys have no effect on this node (docs/reference/kafka-keys.md): "
                     + String.join(", ", idle));

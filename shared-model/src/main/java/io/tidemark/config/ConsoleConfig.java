@@ -72,6 +72,12 @@ public record ConsoleConfig(
         reader.computed(HOST, usualHost);
         reader.computed(PORT, usualPort);
         String host = reader.has(HOST) ? reader.text(HOST) : usualHost;
+        int port = reader.integer(PORT, usualPort);
+        if (port >= 0 && !OwnPorts.isWithin(host, listener.host())) {
+            reader.problem(HOST + ": the console has the rights of the listener " + listener.name()
+                    + ", which listens only on " + listener.host()
+                    + "; set that host or 127.0.0.1, or name another listener in " + LISTENER);
+        }
         Set<String> allowed = Streams.concat(
                         Stream.of("localhost", host),
                         listeners.advertised().stream().map(Listener::host),
@@ -79,14 +85,7 @@ public record ConsoleConfig(
                 .filter(name -> !name.isEmpty())
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toUnmodifiableSet());
-        return new ConsoleConfig(
-                listener,
-                host,
-                reader.integer(PORT, usualPort),
-                reader.has(PORT),
-                guarded,
-                reader.flag(READ_ONLY),
-                allowed);
+        return new ConsoleConfig(listener, host, port, reader.has(PORT), guarded, reader.flag(READ_ONLY), allowed);
     }
 
     private static List<String> names(String text) {

@@ -77,12 +77,20 @@ public record ControllerConfig(
         }
         Set<NodeRole> roles = NodeRole.read(reader, NodeRole.CONTROLLER);
         SecurityConfig security = SecurityConfig.read(reader, List.of());
+        String bindHost = bindHost(reader, voters, nodeId, named);
+        boolean alone = !roles.contains(NodeRole.BROKER);
+        if (voters.stream().anyMatch(voter -> voter.id() == nodeId)) {
+            IgnoredSecurity.refuseWiderQuorum(reader, bindHost, alone, security);
+        }
+        if (alone) {
+            IgnoredSecurity.refuse(reader, List.of());
+        }
         return new ControllerConfig(
                 nodeId,
                 roles,
                 voters,
                 named,
-                bindHost(reader, voters, nodeId, named),
+                bindHost,
                 DataPaths.controller(reader),
                 QuorumRpc.read(reader, voters),
                 electionMin,

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Keys for one listener, as in Kafka: the key for all listeners with {@code listener.name.NAME.} in front, the name in
@@ -20,6 +21,12 @@ final class ListenerKeys {
     static String general(String key) {
         int end = key.startsWith(PREFIX) ? key.indexOf('.', PREFIX.length()) : -1;
         return end < 0 ? key : key.substring(end + 1);
+    }
+
+    /** Returns the name of the key's listener as it is written; empty if the key is for all. */
+    static Optional<String> listener(String key) {
+        int end = key.length() - general(key).length() - 1;
+        return end < 0 ? Optional.empty() : Optional.of(key.substring(PREFIX.length(), end));
     }
 
     /** True if the key is for a single listener, and only brokers read it. */

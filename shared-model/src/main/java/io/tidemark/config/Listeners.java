@@ -102,6 +102,11 @@ public record Listeners(List<Listener> bound, List<Listener> advertised, String 
             reader.problem(
                     "inter.broker.listener.name: " + interBroker + " must be in listeners and in advertised.listeners");
         }
+        String asked = reader.peek("security.inter.broker.protocol").toUpperCase(Locale.ROOT);
+        if (protocols.get(asked) == SecurityProtocol.PLAINTEXT && !asked.equals("PLAINTEXT")) {
+            reader.problem("security.inter.broker.protocol asks for " + asked + ", but listener.security.protocol.map"
+                    + " makes that listener plain; correct the map, or set inter.broker.listener.name instead");
+        }
         List<Listener> reachable = withHosts(advertised);
         if (!reader.has("advertised.listeners")) {
             reader.computed(
@@ -160,7 +165,11 @@ public record Listeners(List<Listener> bound, List<Listener> advertised, String 
             if (pair.length != 2) {
                 throw new IllegalArgumentException("expected NAME:PROTOCOL, separated by commas");
             }
-            protocols.put(pair[0].strip().toUpperCase(Locale.ROOT), SecurityProtocol.parse(pair[1].strip()));
+            String name = pair[0].strip().toUpperCase(Locale.ROOT);
+            SecurityProtocol protocol = SecurityProtocol.parse(pair[1].strip());
+            if (protocols.computeIfAbsent(name, any -> protocol) != protocol) {
+                throw new IllegalArgumentException("the listener " + name + " has two protocols; remove one");
+            }
         }
         return protocols;
     }

@@ -42,6 +42,11 @@ public final class SavedText {
         return escaped(key).replaceAll("[ :=#!]", "\\\\$0") + "=" + escaped(value);
     }
 
+    /** True if the value of the key is a path, or a list of paths. */
+    static boolean isPath(String key) {
+        return key.matches(".*\\.(dirs?|location|file)");
+    }
+
     private static String escaped(String text) {
         return text.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
     }
@@ -66,9 +71,7 @@ public final class SavedText {
         String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
         Map<String, String> expanded = new TreeMap<>(values);
         expanded.replaceAll((key, value) ->
-                value.startsWith("~/") && key.matches(".*\\.(dirs?|location|file)") && !new File(value).exists()
-                        ? home + value.substring(1)
-                        : value);
+                value.startsWith("~/") && isPath(key) && !new File(value).exists() ? home + value.substring(1) : value);
         return expanded;
     }
 }

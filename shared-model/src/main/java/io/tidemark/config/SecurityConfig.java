@@ -22,9 +22,11 @@ public record SecurityConfig(Map<String, String> values, Optional<String> quorum
     public static final String STRICT = "security.strict";
     public static final String ANONYMOUS = "User:ANONYMOUS";
 
-    private static final String AUTHORIZER = "authorizer.class.name";
-    private static final String SUPER_USERS = "super.users";
-    private static final String EVERYONE = "allow.everyone.if.no.acl.found";
+    static final String AUTHORIZER = "authorizer.class.name";
+    static final String SUPER_USERS = "super.users";
+    static final String EVERYONE = "allow.everyone.if.no.acl.found";
+    static final String NO_AUTHORIZER =
+            "without " + AUTHORIZER + " every client may do everything; set an authorizer or remove the key";
 
     public SecurityConfig {
         values = Map.copyOf(values);
@@ -74,8 +76,7 @@ public record SecurityConfig(Map<String, String> values, Optional<String> quorum
         if (authorizer().isEmpty()) {
             return Stream.of(SUPER_USERS, EVERYONE)
                     .filter(key -> !values.getOrDefault(key, "").isEmpty())
-                    .map(key -> key + ": without " + AUTHORIZER
-                            + " every client may do everything; set an authorizer or remove the key")
+                    .map(key -> key + ": " + NO_AUTHORIZER)
                     .toList();
         }
         return quorumListener.isPresent()

@@ -1,9 +1,11 @@
 package io.tidemark.node;
 
 import io.tidemark.config.ConfigException;
+import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ControllerConfig;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.config.SavedText;
+import io.tidemark.config.Variables;
 import io.tidemark.model.metadata.MetadataRecord.UserScramCredentialSet;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -66,7 +68,7 @@ public final class FormatMain {
             }
             if (command.equals("format")) {
                 Options options = Options.parse(rest);
-                options.configs.forEach(config -> format(config, options, out));
+                options.configs.forEach(config -> format(config, options, out, err));
                 return 0;
             }
         } catch (ConfigException | DirectoryException e) {
@@ -80,8 +82,11 @@ public final class FormatMain {
         return 2;
     }
 
-    private static void format(Path config, Options options, PrintStream out) {
+    private static void format(Path config, Options options, PrintStream out, PrintStream err) {
         NodeConfig node = NodeConfig.load(config);
+        ConfigReader.load(config)
+                .commentsInPaths()
+                .forEach(warning -> err.println("warning: " + Variables.explain(warning)));
         int nodeId = node.nodeId();
         Path log = node.controller().map(ControllerConfig::directory).orElse(null);
         Map<String, String> marks = new HashMap<>();

@@ -263,8 +263,7 @@ class ConfigReaderTest {
     @ParameterizedTest
     @CsvSource({
         "authorizer.class.name, org.example.A, plain port",
-        "super.users, User:admin, set an authorizer",
-        "allow.everyone.if.no.acl.found, false, set an authorizer"
+        "allow.everyone.if.no.acl.found, true, set an authorizer"
     })
     void protectionThatWouldNotHoldIsAWarningAndRefusedIfStrict(String key, String value, String words) {
         assertThat(refused(Map.of(key, value, "security.strict", "true")).problems())
@@ -283,6 +282,9 @@ class ConfigReaderTest {
                 "x",
                 with(Map.of(
                         "ssl.keystore.password", "hunter2",
+                        "listeners", "OUTER://localhost:9092",
+                        "inter.broker.listener.name", "OUTER",
+                        "listener.security.protocol.map", "OUTER:SASL_SSL",
                         "listener.name.outer.ssl.keystore.password", "hunter3",
                         "listener.name.outer.scram-sha-512.sasl.jaas.config", "hunter4"))));
 

@@ -45,7 +45,8 @@ class ConsoleConfigTest {
             SASL_SSL://10.0.0.1:1,PLAINTEXT://10.0.0.1:2 | console.listener=plaintext | 127.0.0.1:4002  | false
             SSL://10.0.0.1:1,PLAINTEXT://10.0.0.1:2      | ssl.client.auth=required   | 127.0.0.1:4002  | false
             PLAINTEXT://10.0.0.1:62000                   |                            | 127.0.0.1:-1    | false
-            PLAINTEXT://10.0.0.1:1                       | console.host=0.0.0.0       | 0.0.0.0:4001    | true
+            PLAINTEXT://:1                               | console.host=0.0.0.0       | 0.0.0.0:4001    | true
+            PLAINTEXT://10.0.0.1:1                       | console.host=10.0.0.1      | 10.0.0.1:4001   | true
             """)
     void listensOnLoopbackUnlessItHasTlsAndALogin(String listeners, String more, String address, boolean warns) {
         BrokerConfig config = read(listeners, more);
@@ -58,6 +59,9 @@ class ConsoleConfigTest {
             strings = {
                 "console.listener=SSL",
                 "console.port=70000",
+                "console.host=0.0.0.0",
+                "console.host=",
+                "console.host=10.0.0.2",
                 "console.allowed.hosts=*",
                 "console.allowed.hosts=a:1"
             })

@@ -88,13 +88,26 @@ final class AccessWiring implements Part {
 
     private static Authorizer load(String name) throws IOException {
         try {
-            return Utils.newInstance(name, Authorizer.class);
-        } catch (ClassNotFoundException | RuntimeException | LinkageError e) {
-            throw new IOException(
-                    Authorization.KEY + ": cannot load " + name + " as an authorizer (" + e + "); put its jar on the"
-                            + " class path, or use " + StandardAuthorizer.class.getName(),
-                    e);
+            return Utils.newInstance(find(name));
+        } catch (RuntimeException | LinkageError e) {
+            throw unloadable(name, e);
         }
+    }
+
+    /** Returns the class of an authorizer. Throws IOException if there is none of that name. */
+    static Class<? extends Authorizer> find(String name) throws IOException {
+        try {
+            return Utils.loadClass(name, Authorizer.class);
+        } catch (ClassNotFoundException | RuntimeException | LinkageError e) {
+            throw unloadable(name, e);
+        }
+    }
+
+    private static IOException unloadable(String name, Throwable cause) {
+        return new IOException(
+                Authorization.KEY + ": cannot load " + name + " as an authorizer (" + cause + "); put its jar on the"
+                        + " class path, or use " + StandardAuthorizer.class.getName(),
+                cause);
     }
 
     private static Endpoint endpoint(Listener listener) {

@@ -44,7 +44,9 @@ public final class BrokerMain {
             broker.start();
             broker.keepReserves();
             System.out.println("TIDEMARK READY node=" + config.nodeId() + " role=broker");
-        } catch (ConfigException | DirectoryException e) {
+        } catch (ConfigException e) {
+            fail(StartCheck.explain(Path.of(arguments[0]), e));
+        } catch (DirectoryException e) {
             fail(e.getMessage());
         } catch (IOException e) {
             LOG.error("the broker cannot start", e);

@@ -42,9 +42,13 @@ public final class ContainerMain {
         Security.setProperty("networkaddress.cache.ttl", "5");
         Path file = Path.of(arguments[1]);
         try {
-            ContainerSettings settings = ContainerSettings.read(System.getenv(), Path.of("/"), Path.of(arguments[0]));
+            Path root = Path.of("/");
+            ContainerSettings settings = ContainerSettings.read(System.getenv(), root, Path.of(arguments[0]));
             Variables.use(settings.variables());
             SecretFile.write(file, settings.values());
+            settings.warnings().forEach(warning -> System.err.println("warning: " + warning));
+            LogVariables.apply(System.getenv());
+            StartCheck.before(file, StraySecurity.ofProcess(Optional.of(root)), settings.problems());
             NodeConfig node = NodeConfig.load(file);
             awaitOwnNames(node);
             format(file, node, System.getenv());
@@ -53,7 +57,7 @@ public final class ContainerMain {
             System.exit(1);
         }
         // This returns when a broker is ready. Testcontainers waits for the line that Kafka logs then.
-        NodeMain.main(new String[] {file.toString()});
+        NodeMain.run(file);
         System.out.println("Transitioning from RECOVERY to RUNNING");
     }
 
@@ -105,8 +109,15 @@ public final class ContainerMain {
         }
     }
 
+    /** As in Bitnami's image, its variable names the cluster only for a blank node. */
     private static String clusterId(Map<String, String> environment, Optional<String> stored) {
-        return Stream.concat(Stream.of("CLUSTER_ID", "KAFKA_CLUSTER_ID").map(environment::get), stored.stream())
+        Map<String, String> given = new TreeMap<>();
+        environment.forEach((variable, value) -> given.put(ContainerVariables.clean(variable), value));
+        return Stream.of(
+                        given.get("CLUSTER_ID"),
+                        given.get("KAFKA_CLUSTER_ID"),
+                        stored.orElse(null),
+                        given.get("KAFKA_KRAFT_CLUSTER_ID"))
                 .filter(id -> id != null && !id.isBlank())
                 .findFirst()
                 .orElse(DEFAULT_CLUSTER)

@@ -1,12 +1,19 @@
 package io.tidemark.broker.app;
 
+import com.google.common.base.Splitter;
 import io.tidemark.config.ConfigException;
+import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ConsoleConfig;
+import io.tidemark.config.NodeConfig;
+import io.tidemark.config.References;
+import io.tidemark.config.Safeguards;
 import io.tidemark.config.SavedText;
-import io.tidemark.config.Variables;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,37 +25,68 @@ import java.util.stream.Stream;
  * The settings of a node as the variables and mounts of Kafka's image give them.
  *
  * @param variables the variable that has set a key, by that key
+ * @param problems the reasons why the node must not start, beside those of the values
  */
-record ContainerSettings(Map<String, String> values, Map<String, String> variables) {
-    private static final String MOUNTED = "mnt/shared/config/server.properties";
+record ContainerSettings(
+        Map<String, String> values, Map<String, String> variables, List<String> problems, List<String> warnings) {
+    static final String MOUNTED = "mnt/shared/config/server.properties";
     private static final String SECRETS = "etc/kafka/secrets";
     private static final String DATA = "var/lib/kafka/data";
+    private static final String DATA_OF_BITNAMI = "bitnami/kafka";
     /** Kafka's defaults. The image lacks these folders, so one that exists is a volume for the data. */
     private static final List<String> DATA_OF_KAFKA = List.of("tmp/kafka-logs", "tmp/kraft-combined-logs");
 
-    private static final Pattern NO_KEY =
-            Pattern.compile("KAFKA_(.*OPTS|VERSION|HOME|DEBUG|CLUSTER_ID|JMX_.*|(TOOLS_)?LOG4J_.*)");
     private static final Pattern ON_LOOPBACK = Pattern.compile("(?i)([\\w-]+)://(localhost:|127\\.|\\[::1])");
     private static final Pattern SECRET =
             Pattern.compile("((?:listener\\.name\\.[^.]+\\.)?ssl\\.\\w+)\\.(filename|credentials)");
 
     /**
-     * Throws ConfigException if a file cannot be read.
+     * Throws ConfigException if the mounted file cannot be read.
      *
      * @param root of the container's file system
      * @param standalone the file that applies if nothing is set
      */
     static ContainerSettings read(Map<String, String> environment, Path root, Path standalone) {
         Path mounted = root.resolve(MOUNTED);
-        ContainerSettings settings =
-                new ContainerSettings(Files.exists(mounted) ? properties(mounted) : new TreeMap<>(), new TreeMap<>());
-        new TreeMap<>(environment).forEach((name, value) -> {
-            if (name.startsWith(Variables.PREFIX) && !NO_KEY.matcher(name).matches()) {
-                settings.take(name, value, root.resolve(SECRETS));
+        // A file behind a closed folder or a broken link is not absent.
+        boolean absent = Files.notExists(mounted, LinkOption.NOFOLLOW_LINKS);
+        ContainerSettings settings = new ContainerSettings(
+                absent ? new TreeMap<>() : properties(mounted), new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
+        Map<String, Given> byKey = new TreeMap<>();
+        new TreeMap<>(environment).forEach((name, text) -> {
+            Given given = new Given(ContainerVariables.clean(name), text.strip());
+            // Bitnami's image skips empty variables.
+            if (!given.ofBitnami() || !given.value().isEmpty()) {
+                ContainerVariables.keyOf(given.variable(), given.value())
+                        .ifPresent(key -> byKey.merge(key, given, (one, other) -> settings.choose(key, one, other)));
             }
         });
+        byKey.forEach((key, given) -> settings.take(key, given.variable(), given.value(), root.resolve(SECRETS)));
         settings.complete(root, standalone);
+        settings.checkVolumes(root);
+        settings.placeConsole();
         return settings;
+    }
+
+    private record Given(String variable, String value) {
+        boolean ofBitnami() {
+            return variable.startsWith(ContainerVariables.BITNAMI);
+        }
+    }
+
+    /** Of two spellings of a key, that of Kafka's image counts unless it is empty. */
+    private Given choose(String key, Given one, Given other) {
+        boolean first =
+                other.value().isEmpty() || !one.ofBitnami() && !one.value().isEmpty();
+        Given chosen = first ? one : other;
+        Given dropped = first ? other : one;
+        String both = chosen.variable() + " and " + dropped.variable() + " give one key different values";
+        if (Safeguards.isUnmet(key, dropped.value(), chosen.value())) {
+            problems.add(both + ", and the protection that the second asks for would be ignored; remove one of them");
+        } else if (!dropped.value().isEmpty() && !dropped.value().equals(chosen.value())) {
+            warnings.add(both + ", and the first counts");
+        }
+        return chosen;
     }
 
     private static Map<String, String> properties(Path file) {
@@ -59,12 +97,15 @@ record ContainerSettings(Map<String, String> values, Map<String, String> variabl
         }
     }
 
-    private void take(String variable, String text, Path secrets) {
-        String key = Variables.keyOf(variable);
-        String value = text.strip();
+    private void take(String key, String variable, String value, Path secrets) {
         Matcher secret = SECRET.matcher(key);
         if (value.isEmpty() && (secret.matches() || key.endsWith("listeners"))) {
             return;
+        }
+        // A compose file makes an empty variable of one that its own environment lacks.
+        if (value.isEmpty() && Safeguards.isOfServers(key) && Safeguards.asks(key, values.getOrDefault(key, ""))) {
+            problems.add(variable + " is empty, and would turn off what " + key + " in /" + MOUNTED
+                    + " asks for; remove the variable or the key");
         }
         if (secret.matches()) {
             boolean store = secret.group(2).equals("filename");
@@ -73,8 +114,10 @@ record ContainerSettings(Map<String, String> values, Map<String, String> variabl
             try {
                 value = store ? file.toString() : SavedText.read(file).strip();
             } catch (IOException e) {
-                throw new ConfigException(
-                        variable, List.of("cannot read " + file + "; mount it, and let the container's user read it"));
+                // The value may be the password itself.
+                problems.add(variable + " must name a file in " + secrets
+                        + "; mount it, and let the container's user read it");
+                return;
             }
         }
         values.put(key, value);
@@ -83,14 +126,7 @@ record ContainerSettings(Map<String, String> values, Map<String, String> variabl
 
     private void complete(Path root, Path standalone) {
         if (!values.containsKey("log.dirs") && !values.containsKey("log.dir")) {
-            values.put(
-                    "log.dirs",
-                    DATA_OF_KAFKA.stream()
-                            .map(root::resolve)
-                            .filter(Files::isDirectory)
-                            .findFirst()
-                            .orElse(root.resolve(DATA))
-                            .toString());
+            values.put("log.dirs", usualData(root).toString());
         }
         if (values.containsKey("advertised.listeners")) {
             values.putIfAbsent("listeners", values.get("advertised.listeners").replaceAll("://[^,]*:", "://0.0.0.0:"));
@@ -111,8 +147,48 @@ record ContainerSettings(Map<String, String> values, Map<String, String> variabl
             defaults.remove("log.dirs");
             defaults.forEach(values::putIfAbsent);
         }
-        if (values.getOrDefault("process.roles", "broker").contains("broker") && !hasPrivateListener()) {
-            values.putIfAbsent(ConsoleConfig.HOST, "0.0.0.0");
+    }
+
+    /** Keeps a node from starting blank beside its data, and its data from going past a volume. */
+    private void checkVolumes(Path root) {
+        String key = values.containsKey("log.dirs") ? "log.dirs" : "log.dir";
+        String variable = variables.getOrDefault(key, "");
+        Path usual = usualData(root);
+        if (variable.startsWith(ContainerVariables.BITNAMI)
+                && isFormatted(usual.toString())
+                && Splitter.on(',')
+                        .trimResults()
+                        .splitToStream(values.get(key))
+                        .noneMatch(ContainerSettings::isFormatted)) {
+            problems.add(variable + " names blank directories, but this node has its data in " + usual
+                    + "; remove the variable, or move the data there");
+        } else if (Files.isDirectory(root.resolve(DATA_OF_BITNAMI))
+                && values.get(key).equals(usual.toString())) {
+            warnings.add("the data is in " + usual + ", and not in the volume at /" + DATA_OF_BITNAMI
+                    + "; mount the volume there, or set KAFKA_LOG_DIRS");
+        }
+    }
+
+    private static boolean isFormatted(String directory) {
+        return new File(directory, "meta.properties").exists();
+    }
+
+    private static Path usualData(Path root) {
+        return DATA_OF_KAFKA.stream()
+                .map(root::resolve)
+                .filter(Files::isDirectory)
+                .findFirst()
+                .orElse(root.resolve(DATA));
+    }
+
+    /** Nobody outside a container reaches its loopback address, so the console listens where its listener does. */
+    private void placeConsole() {
+        // The host of a listener with a reference is not known yet.
+        if (!hasPrivateListener() && !References.in(values).contains("listeners")) {
+            NodeConfig.unchecked(new ConfigReader(MOUNTED, values))
+                    .broker()
+                    .map(broker -> broker.console().listener().host())
+                    .ifPresent(host -> values.putIfAbsent(ConsoleConfig.HOST, host.isEmpty() ? "0.0.0.0" : host));
         }
     }
 

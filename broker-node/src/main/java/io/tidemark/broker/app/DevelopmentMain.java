@@ -1,6 +1,8 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.storage.disk.NativeLibraries;
+import io.tidemark.config.ConfigException;
+import io.tidemark.config.Safeguards;
 import io.tidemark.config.SavedText;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
@@ -14,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +41,15 @@ public final class DevelopmentMain {
         CompletableFuture<Void> log = CompletableFuture.runAsync(() -> LogVariables.apply(System.getenv()));
         Path file = Path.of(arguments[2]);
         try {
-            SecretFile.write(
-                    file, settings(Path.of(arguments[0]), Integer.parseInt(arguments[1]), file.resolveSibling("node")));
+            Map<String, String> template = SavedText.properties(Path.of(arguments[0]));
+            Map<String, String> values =
+                    settings(template, Integer.parseInt(arguments[1]), file.resolveSibling("node"));
+            SecretFile.write(file, values);
+            StartCheck.before(file, StraySecurity.ofProcess(Optional.empty()), replacedSafeguards(template, values));
             formatOnce(file);
+        } catch (ConfigException e) {
+            System.err.println(e.getMessage());
+            System.exit(1);
         } catch (IOException | IllegalArgumentException | DirectoryException e) {
             System.err.println("the node of " + arguments[0] + " cannot start: " + e.getMessage());
             System.exit(1);
@@ -52,8 +62,17 @@ public final class DevelopmentMain {
                 + "; 'tidemark console' prints the console's address; Ctrl-C stops the node");
     }
 
-    private static Map<String, String> settings(Path template, int port, Path directory) throws IOException {
-        Map<String, String> values = SavedText.properties(template);
+    static List<String> replacedSafeguards(Map<String, String> template, Map<String, String> values) {
+        return template.keySet().stream()
+                .filter(key -> Safeguards.isUnmet(key, template.get(key), values.getOrDefault(key, "")))
+                .map(key ->
+                        key + ": 'standalone' opens only a plain listener, and would ignore this one's TLS or login;"
+                                + " run the file with 'tidemark format' and 'tidemark start'")
+                .toList();
+    }
+
+    static Map<String, String> settings(Map<String, String> template, int port, Path directory) {
+        Map<String, String> values = new TreeMap<>(template);
         REPLACED.forEach(values::remove);
         values.putIfAbsent("process.roles", "broker,controller");
         values.putIfAbsent("node.id", values.getOrDefault("broker.id", "1"));

@@ -6,6 +6,8 @@ import io.tidemark.config.NodeRole;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.app.ControllerMain;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Runs the node that a file describes, a broker, a controller or both: {@code NodeMain FILE.properties}. */
@@ -19,15 +21,22 @@ public final class NodeMain {
             System.exit(2);
         }
         LogVariables.apply(System.getenv());
-        Set<NodeRole> roles = Set.of(NodeRole.BROKER);
+        Path file = Path.of(arguments[0]);
         try {
-            ConfigReader reader = ConfigReader.load(Path.of(arguments[0]));
-            // Each role's own reading reports what is wrong with the file.
-            roles = reader.value("process.roles", roles, NodeRole::parseList);
+            StartCheck.before(file, StraySecurity.ofProcess(Optional.empty()), List.of());
+            ConfigReader.load(file).commentsInPaths().forEach(warning -> System.err.println("warning: " + warning));
         } catch (ConfigException e) {
             System.err.println(e.getMessage());
             System.exit(1);
         }
+        run(file);
+    }
+
+    /** Runs the node of a file that has passed the {@link StartCheck}. */
+    static void run(Path file) throws InterruptedException {
+        Set<NodeRole> roles =
+                ConfigReader.load(file).value("process.roles", Set.of(NodeRole.BROKER), NodeRole::parseList);
+        String[] arguments = {file.toString()};
         if (roles.size() > 1) {
             StandaloneMain.main(arguments);
         } else if (roles.contains(NodeRole.CONTROLLER)) {

@@ -21,9 +21,11 @@ import io.tidemark.tls.NodeRights;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -38,6 +40,7 @@ final class SecuredListeners implements MetricSource {
     private final Map<String, ListenerSecurity> listeners = new HashMap<>();
     private final List<Certificates> certificates = new ArrayList<>();
     private final List<Runnable> closers = new ArrayList<>();
+    private final Set<String> problems = new LinkedHashSet<>();
     private PeerSecurity peers = PeerSecurity.PLAINTEXT;
 
     /**
@@ -56,55 +59,72 @@ final class SecuredListeners implements MetricSource {
         this.nodes = nodes;
         this.image = image;
         this.deadlines = deadlines;
-        List<String> problems = new ArrayList<>();
         for (Listener listener : all.bound()) {
-            String prefix = "the listener " + listener.name() + ": ";
-            try {
-                secure(listener, listener.name().equals(all.interBrokerName()));
-            } catch (ConfigException e) {
-                e.problems().forEach(problem -> problems.add(prefix + problem));
-            } catch (RuntimeException e) {
-                Throwable root = e instanceof IllegalArgumentException ? e : Throwables.getRootCause(e);
-                problems.add(prefix + root.getMessage());
+            ListenerSecurity security =
+                    attempt(listener, () -> secure(listener, listener.name().equals(all.interBrokerName())));
+            if (security != null) {
+                listeners.put(listener.name(), security);
             }
         }
         if (!problems.isEmpty()) {
             close();
-            throw new ConfigException("listeners (docs/operating/own-certificates.md)", problems);
+            throw new ConfigException("listeners (docs/operating/own-certificates.md)", List.copyOf(problems));
         }
     }
 
-    private void secure(Listener listener, boolean interBroker) {
+    /** Returns null if the step fails, and notes why. */
+    private <T> T attempt(Listener listener, Supplier<T> step) {
+        List<String> reasons;
+        try {
+            return step.get();
+        } catch (ConfigException e) {
+            reasons = e.problems();
+        } catch (RuntimeException e) {
+            String reason = String.valueOf(
+                    (e instanceof IllegalArgumentException ? e : Throwables.getRootCause(e)).getMessage());
+            // Kafka's parser quotes the word at which it stops, and that may be a password.
+            reasons = List.of(
+                    reason.contains("in JAAS config")
+                            ? "sasl.jaas.config is not valid; expected: MODULE required name=\"value\" ...;"
+                            : reason);
+        }
+        reasons.forEach(reason -> problems.add("the listener " + listener.name() + ": " + reason));
+        return null;
+    }
+
+    /** Returns null for a plain listener. */
+    private ListenerSecurity secure(Listener listener, boolean interBroker) {
         Map<String, String> keys = config.ofListener(listener.name());
         boolean encrypted = listener.protocol().encrypted();
         boolean logsIn = listener.protocol().logsIn();
         if (!encrypted
                 && !logsIn
                 && keys.getOrDefault("principal.builder.class", "").isEmpty()) {
-            return;
+            return null;
         }
         ListenerValues values = ListenerValues.of(listener.name(), listener.protocol(), config);
         Principals principals = new Principals(values);
-        TlsEngines tls = encrypted ? engines(listener, keys, interBroker) : null;
+        TlsEngines tls = encrypted ? attempt(listener, () -> engines(listener, keys, interBroker)) : null;
         Logins logins = logsIn
-                ? kept(Logins.ofClients(values, principals, () -> image.get().access()))
+                ? attempt(
+                        listener,
+                        () -> kept(Logins.ofClients(
+                                values, principals, () -> image.get().access())))
                 : null;
         if (interBroker) {
             peers = new PeerSecurity(tls, logsIn ? kept(Logins.ofThisBroker(values)) : null);
         }
-        listeners.put(
-                listener.name(),
-                new ListenerSecurity(
-                        values,
-                        principals,
-                        tls,
-                        logins,
-                        interBroker,
-                        interBroker && encrypted
-                                ? ofANode(tls.certificates()).and(withRole(tls.certificates(), keys))
-                                : chain -> false,
-                        () -> image.get().index() >= 0,
-                        deadlines));
+        return new ListenerSecurity(
+                values,
+                principals,
+                tls,
+                logins,
+                interBroker,
+                interBroker && tls != null
+                        ? ofANode(tls.certificates()).and(withRole(tls.certificates(), keys))
+                        : chain -> false,
+                () -> image.get().index() >= 0,
+                deadlines);
     }
 
     private TlsEngines engines(Listener listener, Map<String, String> keys, boolean interBroker) {

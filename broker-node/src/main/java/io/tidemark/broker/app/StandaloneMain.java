@@ -69,7 +69,9 @@ public final class StandaloneMain {
                 DiskReserve.keep(metadata.path());
             }
             System.out.println("TIDEMARK READY node=" + brokerConfig.nodeId() + " role=broker,controller");
-        } catch (ConfigException | DirectoryException e) {
+        } catch (ConfigException e) {
+            fail(StartCheck.explain(Path.of(arguments[0]), e));
+        } catch (DirectoryException e) {
             fail(e.getMessage());
         } catch (IOException e) {
             LOG.error("the node cannot start", e);

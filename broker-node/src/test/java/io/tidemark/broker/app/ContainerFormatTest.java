@@ -52,6 +52,17 @@ class ContainerFormatTest {
         assertThatThrownBy(() -> start(Map.of("CLUSTER_ID", "other"))).hasMessageContaining("belong to cluster shop");
     }
 
+    @Test
+    void bitnamisIdFormatsOnlyABlankNode() throws Exception {
+        Map<String, String> environment = Map.of("KAFKA_KRAFT_CLUSTER_ID", "other");
+        start(environment);
+        Files.delete(identity("a"));
+        assertThat(identity("b")).content().contains("cluster.id=shop");
+        Files.delete(identity("b"));
+        start(environment);
+        assertThat(identity("a")).content().contains("cluster.id=other");
+    }
+
     private Path identity(String disk) {
         return root.resolve(disk).resolve(DirectoryIdentity.FILE);
     }

@@ -1,7 +1,6 @@
 package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
@@ -19,8 +18,11 @@ class ContainerSettingsTest {
     private Path root;
 
     private Map<String, String> read(Map<String, String> environment) {
-        return ContainerSettings.read(environment, root, Path.of("../config/standalone.properties"))
-                .values();
+        return settings(environment).values();
+    }
+
+    private ContainerSettings settings(Map<String, String> environment) {
+        return ContainerSettings.read(environment, root, Path.of("../config/standalone.properties"));
     }
 
     private void mount(String path, String text) throws IOException {
@@ -66,6 +68,41 @@ class ContainerSettingsTest {
     }
 
     @Test
+    void consoleListensWhereItsListenerDoes() {
+        assertThat(read(Map.of("KAFKA_LISTENERS", "PLAINTEXT://10.0.0.5:9092")))
+                .containsEntry("console.host", "10.0.0.5");
+        assertThat(read(Map.of("KAFKA_CFG_LISTENERS", "PLAINTEXT://:9092,SASL_SSL://10.0.0.6:9094")))
+                .containsEntry("console.host", "10.0.0.6");
+    }
+
+    @Test
+    void bitnamisVariablesAreKeysAndYieldToKafkas() {
+        ContainerSettings settings = settings(Map.of(
+                "\uFEFFKAFKA_CFG_NODE_ID", "7\r",
+                "KAFKA_CFG_NUM_PARTITIONS", "3",
+                "KAFKA_NUM_PARTITIONS", "4",
+                "KAFKA_CFG_BROKER_RACK", "",
+                "KAFKA_CFG_LISTENER_NAME_SASL_SSL_SCRAM_SHA_512_SASL_JAAS_CONFIG", "M;"));
+        assertThat(settings.values())
+                .containsEntry("node.id", "7")
+                .containsEntry("num.partitions", "4")
+                .containsEntry("listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config", "M;")
+                .doesNotContainKey("broker.rack");
+        assertThat(settings.warnings()).singleElement().asString().contains("KAFKA_CFG_NUM_PARTITIONS");
+    }
+
+    @Test
+    void bitnamisDirectoryDoesNotHideTheDataOfTheUsualOne() throws IOException {
+        Map<String, String> environment = Map.of("KAFKA_CFG_LOG_DIRS", root + "/bitnami/kafka/data");
+        assertThat(settings(environment).problems()).isEmpty();
+        mount("var/lib/kafka/data/meta.properties", "");
+        assertThat(settings(environment).problems()).singleElement().asString().contains("has its data in");
+        mount("bitnami/kafka/data/meta.properties", "");
+        assertThat(settings(environment).problems()).isEmpty();
+        assertThat(settings(Map.of()).warnings()).singleElement().asString().contains("not in the volume");
+    }
+
+    @Test
     void onlyANodeOfNoClusterIsStandalone() {
         assertThat(read(Map.of()))
                 .containsEntry("process.roles", "broker,controller")
@@ -83,7 +120,7 @@ class ContainerSettingsTest {
     void secretsAreFilesAndAMissingOneNamesItsVariable() throws IOException {
         Map<String, String> environment =
                 Map.of("KAFKA_SSL_KEYSTORE_FILENAME", "k.jks", "KAFKA_SSL_KEY_CREDENTIALS", "key");
-        assertThatThrownBy(() -> read(environment)).hasMessageContaining("KAFKA_SSL_KEY_CREDENTIALS");
+        assertThat(settings(environment).problems()).singleElement().asString().contains("KAFKA_SSL_KEY_CREDENTIALS");
         mount("etc/kafka/secrets/key", "se cret\r\n");
         assertThat(read(environment))
                 .containsEntry("ssl.keystore.location", root + "/etc/kafka/secrets/k.jks")

@@ -1,5 +1,6 @@
 package io.tidemark.broker.security.login;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -21,6 +23,7 @@ final class LoginRules {
     private static final Logger LOG = LoggerFactory.getLogger(LoginRules.class);
 
     private static final String ALLOWED_MODULES = "org.apache.kafka.allowed.login.modules";
+    private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final String JAAS = "sasl.jaas.config";
     private static final String OAUTH = "OAUTHBEARER";
     private static final String OAUTH_PREFIX = "oauthbearer.";
@@ -47,10 +50,14 @@ final class LoginRules {
             throw new IllegalArgumentException("sasl.enabled.mechanisms is empty; name one, such as SCRAM-SHA-512");
         }
         Map<String, Object> values = new HashMap<>(listener.parsed());
-        mechanisms.forEach(mechanism -> completeJaas(values, listener, mechanism));
+        List<String> problems = new ArrayList<>();
+        mechanisms.forEach(mechanism -> completeJaas(values, listener, mechanism, problems));
         values.put(JAAS, null);
         if (server && mechanisms.contains(OAUTH)) {
-            requireSignedTokens(values, listener);
+            requireSignedTokens(values, listener, problems);
+        }
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException(String.join(". Also, ", problems));
         }
         if (server && mechanisms.contains("PLAIN") && !listener.protocol().encrypted()) {
             LOG.warn("PLAIN sends passwords in clear to the listener {}; use SASL_SSL there", listener);
@@ -59,23 +66,25 @@ final class LoginRules {
     }
 
     /** A server for SCRAM or for tokens needs no secret of its own, so it needs no JAAS configuration either. */
-    private static void completeJaas(Map<String, Object> values, ListenerValues listener, String mechanism) {
+    private static void completeJaas(
+            Map<String, Object> values, ListenerValues listener, String mechanism, List<String> problems) {
         String key = ListenerName.saslMechanismPrefix(mechanism) + JAAS;
         values.computeIfAbsent(key, any -> values.get(JAAS));
         if (values.get(key) != null || System.getProperty("java.security.auth.login.config") != null) {
             return;
         }
         if (!ScramMechanism.isScram(mechanism) && !mechanism.equals(OAUTH)) {
-            throw new IllegalArgumentException(
-                    ListenerName.normalised(listener.name()).configPrefix() + key
-                            + " is missing; set it, name a JAAS file with -Djava.security.auth.login.config, or leave "
-                            + mechanism + " out of sasl.enabled.mechanisms");
+            problems.add(ListenerName.normalised(listener.name()).configPrefix() + key
+                    + " is missing; set it, name a JAAS file with -Djava.security.auth.login.config, or leave "
+                    + mechanism + " out of sasl.enabled.mechanisms");
+            return;
         }
         Class<?> module = mechanism.equals(OAUTH) ? OAuthBearerLoginModule.class : ScramLoginModule.class;
         values.put(key, new Password(module.getName() + " required;"));
     }
 
-    private static void requireSignedTokens(Map<String, Object> values, ListenerValues listener) {
+    private static void requireSignedTokens(
+            Map<String, Object> values, ListenerValues listener, List<String> problems) {
         values.putIfAbsent(HANDLER, OAuthBearerValidatorCallbackHandler.class);
         if (values.get(HANDLER) != OAuthBearerValidatorCallbackHandler.class) {
             LOG.warn("the listener {} accepts every token that the {} accepts", listener, values.get(HANDLER));
@@ -88,14 +97,19 @@ final class LoginRules {
             }
         }
         if (values.get(VALIDATOR) == ClientJwtValidator.class) {
-            throw new IllegalArgumentException(VALIDATOR + ": this class does not verify signatures; remove the key");
+            problems.add(VALIDATOR + ": this class does not verify signatures; remove the key");
         }
         if (values.get(VALIDATOR) == null || values.get(VALIDATOR) == DefaultJwtValidator.class) {
             values.put(VALIDATOR, BrokerJwtValidator.class);
         }
         String url = (String) values.get(KEYS_URL);
         if (url == null || !url.startsWith("https://") && !url.startsWith("file:")) {
-            throw new IllegalArgumentException(KEYS_URL + " must be the https or file URL of the issuer's public keys");
+            problems.add(
+                    KEYS_URL + " must be the https or file URL of the issuer's public keys, which -D" + ALLOWED_URLS
+                            + " lists too. A test cluster whose clients send unsigned tokens needs only "
+                            + ListenerName.normalised(listener.name()).configPrefix() + HANDLER + "="
+                            + OAuthBearerUnsecuredValidatorCallbackHandler.class.getName()
+                            + ", with which everybody can log in as anybody");
         }
         for (String claim : List.of("issuer", "audience")) {
             Object expected = values.get("sasl.oauthbearer.expected." + claim);
@@ -103,8 +117,8 @@ final class LoginRules {
             boolean waived =
                     Boolean.parseBoolean(String.valueOf(values.get("sasl.oauthbearer.allow.unverified." + claim)));
             if (missing && !waived) {
-                throw new IllegalArgumentException("sasl.oauthbearer.expected." + claim
-                        + " is missing; without it, tokens for other services would be accepted");
+                problems.add("sasl.oauthbearer.expected." + claim
+                        + " is missing; without it, signed tokens for other services would be accepted");
             }
         }
     }
