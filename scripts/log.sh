@@ -23,6 +23,7 @@
 #   scripts/log.sh --node 2 inspect orders 0 --batches --from 1200 --to 1300
 #
 # Exit status: 0 no damage and no difference found, 1 damage or a difference found or the command failed, 2 wrong usage.
+# verify and compare also fail if they cannot read a disk of a broker on this machine.
 #
 # Environment: JAVA_HOME; TIDEMARK_TOOL_HEAP_OPTS (-Xmx256m); TIDEMARK_CLASSPATH to run other classes than the built jars.
 set -euo pipefail
@@ -30,6 +31,8 @@ set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=commands.sh
 source "$(dirname "$0")/commands.sh"
+# shellcheck source-path=SCRIPTDIR source=hosts.sh
+source "$(dirname "$0")/hosts.sh"
 
 # Ends the script with status 2, because 1 means damage.
 misused() {
@@ -65,7 +68,7 @@ of_cluster() { "$(dirname "$0")/cluster.sh" "${cluster[@]}" "$@"; }
 
 # Adds the directories of the brokers of the inventory to the options.
 find_directories() {
-  local brokers entry directories directory owner before away=()
+  local brokers entry directories directory owner before address away=()
   brokers=$(of_cluster brokers)
   # The first call has named the cluster on standard error.
   export TIDEMARK_NAMED=yes
@@ -77,12 +80,18 @@ find_directories() {
   for entry in "${nodes[@]}"; do
     directories=$(of_cluster directories "$entry")
     before=${#sources[@]}
+    address=,$brokers
+    address=${address##*,"$entry"@}
+    address=${address%%,*}
     while IFS= read -r directory; do
       owner=$(sed -n 's/^node\.id *= *\([0-9]*\).*/\1/p' "$directory/meta.properties" 2>/dev/null) || true
       # Brokers on other machines often have the same paths.
       [[ -z $owner || $owner == "$entry" ]] || continue
       # A failed disk must not keep the tool from the others.
       if [[ $directory == "$directories" && -d $directory || -n $owner ]]; then
+        sources+=(--dir "$directory")
+      elif [[ $command != inspect ]] && looks_local "${address%:*}"; then
+        # The tool reads what it can of this directory, says what is wrong, and fails.
         sources+=(--dir "$directory")
       elif [[ $directory != "$directories" ]]; then
         echo "not read, because it is missing, unreadable or not formatted: $directory of broker $entry" >&2

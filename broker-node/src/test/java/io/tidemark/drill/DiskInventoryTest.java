@@ -177,6 +177,34 @@ class DiskInventoryTest {
         assertThat(result.out()).as("%s", result).contains("orders-1 of broker 1");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'a,missing', 1", "'a,empty', 1", "a, 0"})
+    void verifyFailsIfItSkipsADiskOfThisMachine(String disks, int status) throws Exception {
+        standInForSsh();
+        inventory(
+                "host 192.0.2.1 install=" + root + " data=" + root + "/far",
+                "1 broker 127.0.0.1 5 " + root + "/" + disks.replace(",", "," + root + "/"),
+                "2 broker 192.0.2.1 5 " + root + "/x," + root + "/y");
+        Files.createDirectory(root.resolve("empty"));
+        diskWithLog("a", "orders-0");
+
+        ScriptsTest.Result result = script("log.sh", "verify");
+
+        assertThat(result.out()).as("%s", result).contains("1 log verified");
+        assertThat(result.status()).as("%s", result).isEqualTo(status);
+    }
+
+    @Test
+    void verifyFailsIfTheOnlyDiskOfABrokerIsMissing() throws Exception {
+        inventory("1 broker 127.0.0.1 5 a", "2 broker 127.0.0.1 6 missing");
+        diskWithLog("a", "orders-0");
+
+        ScriptsTest.Result result = script("log.sh", "verify");
+
+        assertThat(result.status()).as("%s", result).isOne();
+        assertThat(result.err()).contains(root + "/missing");
+    }
+
     /** All machines have the same paths, as in config/several-disks.conf. */
     @Test
     void logToolDoesNotCompareALogWithItself() throws Exception {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,7 +24,8 @@ import picocli.CommandLine.Option;
         description = {
             "Compares the replicas of each partition without reading their records: by the offsets, leader epoch,",
             "checksum and size of each batch. Compares the offsets that all replicas have, up to the lowest high",
-            "watermark that their brokers have stored. Ends with status 1 if any replicas differ.",
+            "watermark that their brokers have stored. Ends with status 1 if any replicas differ, or a directory",
+            "or a log was not read.",
             "",
             "Each broker compacts its own replica, so compacted logs are read and compared record by record. A replica",
             "may lack a record only if that was aborted, has no key, or is replaced by a later one of its key. It may",
@@ -39,6 +41,8 @@ final class CompareCommand implements Callable<Integer> {
             paramLabel = "OFFSET",
             description = "compare up to this offset, exclusive, instead of the high watermark")
     private long to = -1;
+
+    private record Compared(int replicas, Comparison result) {}
 
     /** Reads one replica, and makes its digest. */
     private static final class Reading {
@@ -77,16 +81,20 @@ final class CompareCommand implements Callable<Integer> {
         for (Map.Entry<String, List<ReplicaFiles>> partition : partitions.entrySet()) {
             if (partition.getValue().size() > 1) {
                 any = true;
-                differ |= !compare(partition.getKey(), partition.getValue());
+                Optional<Compared> compared = options.read(
+                        partition.getValue(), 2, replicas -> new Compared(replicas.size(), compare(replicas)));
+                LogOptions.close(partition.getValue());
+                compared.ifPresent(one -> report(partition.getKey(), one.replicas(), one.result()));
+                differ |= compared.isPresent() && compared.get().result().difference() != null;
             }
         }
-        if (!any) {
+        if (!any && !options.incomplete()) {
             throw options.usage("expected the directories of two brokers that have the same partition");
         }
-        return differ ? 1 : 0;
+        return differ || options.incomplete() ? 1 : 0;
     }
 
-    private boolean compare(String partition, List<ReplicaFiles> replicas) throws IOException {
+    private Comparison compare(List<ReplicaFiles> replicas) throws IOException {
         long from = 0;
         long end = to >= 0 ? to : Long.MAX_VALUE;
         long logStart = 0;
@@ -99,14 +107,9 @@ final class CompareCommand implements Callable<Integer> {
             logStart = Math.max(logStart, replica.storedLogStart());
             compacted |= replica.files().compactedTo() > 0;
         }
-        Comparison result = compacted
+        return compacted
                 ? new RecordComparison(replicas, Math.max(from, logStart), end).run()
                 : compareBatches(replicas, from, end);
-        report(partition, replicas.size(), result);
-        for (ReplicaFiles replica : replicas) {
-            replica.files().close();
-        }
-        return result.difference() == null;
     }
 
     private static Comparison compareBatches(List<ReplicaFiles> replicas, long from, long end) throws IOException {

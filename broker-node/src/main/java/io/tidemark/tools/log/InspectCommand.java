@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -67,16 +68,23 @@ final class InspectCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         boolean damaged = false;
         for (ReplicaFiles replica : options.selected()) {
-            try (PartitionFiles files = replica.files()) {
-                damaged |= show(replica, files);
-            }
+            // The open segments stay readable if the log moves afterwards.
+            Optional<String> headline = options.read(List.of(replica), 1, one -> open(replica));
+            damaged |= headline.isPresent() && show(replica, replica.files(), headline.get());
+            replica.close();
         }
-        return damaged ? 1 : 0;
+        return damaged || options.failed() ? 1 : 0;
     }
 
-    private boolean show(ReplicaFiles replica, PartitionFiles files) throws IOException {
+    /** Returns the headline, which JSON does not have. */
+    private String open(ReplicaFiles replica) throws IOException {
+        PartitionFiles files = replica.files();
+        return options.json() ? "" : headline(replica, files);
+    }
+
+    private boolean show(ReplicaFiles replica, PartitionFiles files, String headline) throws IOException {
         if (!options.json()) {
-            options.out().println(headline(replica, files));
+            options.out().println(headline);
         }
         List<Segment> segments = new ArrayList<>();
         List<Damage> damage = List.of();

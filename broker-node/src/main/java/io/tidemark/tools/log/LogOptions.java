@@ -1,6 +1,5 @@
 package io.tidemark.tools.log;
 
-import io.tidemark.broker.storage.directory.LogFileNames;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.LogName;
@@ -46,22 +45,35 @@ final class LogOptions {
 
     private final Disk disk = RealDisk.readOnly();
 
-    /** Returns the selected partition directories, in the order of the options and then of their names. */
+    private boolean failed;
+    private boolean blank;
+
+    /** Reads some replicas, and prints nothing, because it may run again. */
+    interface Reading<T> {
+        T of(List<ReplicaFiles> replicas) throws IOException;
+    }
+
+    /** Returns the selected partition directories: those that were named, and then those of each data directory. */
     List<ReplicaFiles> selected() throws IOException {
         List<ReplicaFiles> found = new ArrayList<>();
+        LogFolders folders = new LogFolders(disk, this::isSelected, this::unread);
         for (Path directory : directories) {
-            if (PartitionFiles.isPartition(disk, directory)) {
-                found.add(new ReplicaFiles(directory.toString(), disk, directory));
-                continue;
-            }
-            String broker = nameOf(directory);
-            for (String name : disk.list(directory).stream().sorted().toList()) {
-                Optional<LogName> log = LogFileNames.logOf(disk, directory.resolve(name));
-                if (log.isPresent() && isSelected(log.get())) {
-                    found.add(new ReplicaFiles(broker, disk, directory.resolve(name)));
+            try {
+                if (PartitionFiles.isPartition(disk, directory)) {
+                    found.add(new ReplicaFiles(directory.toString(), disk, directory, Optional::empty));
+                } else if (isBlank(directory)) {
+                    blank = true;
+                    note("not read: " + directory + " is not formatted and has no log; is its disk mounted?");
+                } else {
+                    folders.add(directory);
                 }
+            } catch (IOException e) {
+                unread(LogTool.words(e));
             }
         }
+        folders.search()
+                .forEach((replica, paths) -> paths.forEach(path ->
+                        found.add(new ReplicaFiles(replica.broker(), disk, path, () -> folders.follow(replica)))));
         if (found.isEmpty()) {
             String what = topic == null ? "a partition" : partition == null ? topic : topic + "-" + partition;
             throw new IOException("none of " + directories + " contains " + what);
@@ -69,15 +81,81 @@ final class LogOptions {
         return toldApart(found);
     }
 
+    private boolean isBlank(Path directory) throws IOException {
+        return disk.list(directory).stream()
+                .noneMatch(name -> name.equals(DirectoryIdentity.FILE)
+                        || LogName.parse(name).isPresent());
+    }
+
+    /**
+     * Reads the replicas, and again if one has moved meanwhile: its small files are read by their paths, and a missing one
+     * passes for empty. Leaves out the replicas that have left their directories, and reports a reading that fails.
+     *
+     * @param least with fewer replicas there is no result
+     */
+    <T> Optional<T> read(List<ReplicaFiles> wanted, int least, Reading<T> reading) throws IOException {
+        List<ReplicaFiles> replicas = new ArrayList<>(wanted);
+        while (true) {
+            replicas.removeIf(replica -> !follow(replica));
+            if (replicas.size() < least) {
+                return Optional.empty();
+            }
+            try {
+                T result = reading.of(replicas);
+                if (replicas.stream().allMatch(ReplicaFiles::isInPlace)) {
+                    return Optional.of(result);
+                }
+            } catch (IOException e) {
+                if (replicas.stream().allMatch(ReplicaFiles::isInPlace)) {
+                    unread(LogTool.words(e));
+                    close(replicas);
+                    return Optional.empty();
+                }
+            }
+            close(replicas);
+        }
+    }
+
+    private boolean follow(ReplicaFiles replica) {
+        boolean present = replica.follow();
+        if (!present) {
+            note("note: " + replica + " was deleted or moved away meanwhile");
+        }
+        return present;
+    }
+
+    static void close(List<ReplicaFiles> replicas) throws IOException {
+        for (ReplicaFiles replica : replicas) {
+            replica.close();
+        }
+    }
+
+    private void unread(String what) {
+        failed = true;
+        note("not read: " + what);
+    }
+
+    private void note(String line) {
+        command.commandLine().getErr().println(line);
+    }
+
+    /** True if a directory or a log could not be read. */
+    boolean failed() {
+        return failed;
+    }
+
+    /** True if something could not be read, or a directory looks like the mount point of a missing disk. */
+    boolean incomplete() {
+        return failed || blank;
+    }
+
     /** A failed disk still has the logs that were rebuilt on another, and only the metadata says which one counts. */
     private List<ReplicaFiles> toldApart(List<ReplicaFiles> found) {
         Map<String, Long> copies = found.stream()
                 .collect(Collectors.groupingBy(ReplicaFiles::toString, TreeMap::new, Collectors.counting()));
         copies.values().removeIf(count -> count == 1);
-        copies.forEach((replica, count) -> command.commandLine()
-                .getErr()
-                .println("note: " + replica + " is in " + count
-                        + " directories; 'cluster.sh why' names the one that counts"));
+        copies.forEach((replica, count) -> note(
+                "note: " + replica + " is in " + count + " directories; 'cluster.sh why' names the one that counts"));
         return found.stream()
                 .map(one -> copies.containsKey(one.toString()) ? one.withDirectory() : one)
                 .toList();
@@ -85,13 +163,6 @@ final class LogOptions {
 
     private boolean isSelected(LogName log) {
         return (topic == null || topic.equals(log.topic())) && (partition == null || partition == log.partition());
-    }
-
-    /** "broker 3" if the directory says which broker it belongs to, otherwise its path. */
-    private static String nameOf(Path directory) {
-        return DirectoryIdentity.read(directory)
-                .map(identity -> "broker " + identity.nodeId())
-                .orElse(directory.toString());
     }
 
     boolean json() {

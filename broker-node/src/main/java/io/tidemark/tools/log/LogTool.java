@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -24,7 +25,7 @@ import picocli.CommandLine.Command;
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {
             "0:done, no damage and no difference found",
-            "1:damage or a difference found, or the command failed",
+            "1:damage or a difference found, something was not read, or the command failed",
             "2:usage"
         })
 public final class LogTool implements Runnable {
@@ -50,10 +51,11 @@ public final class LogTool implements Runnable {
     }
 
     /** Completes the messages of file errors, which are often only the name of the file. */
-    private static String words(Exception problem) {
+    static String words(Exception problem) {
         if (problem instanceof NoSuchFileException missing) {
-            return missing.getMessage()
-                    + ": no such file or folder; if the broker has just moved or deleted it, try again";
+            return missing.getMessage() + ": no such file or folder";
+        } else if (problem instanceof NotDirectoryException file) {
+            return file.getMessage() + ": not a folder";
         } else if (problem instanceof AccessDeniedException denied) {
             return denied.getMessage() + ": permission denied";
         }

@@ -5,17 +5,24 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.PartitionFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /** The files of one replica. They are opened at first use, so a command has only those of one partition open. */
 final class ReplicaFiles {
     private final String broker;
     private final Disk disk;
-    private final Path directory;
+    private final Supplier<Optional<Path>> successor;
+    private Path directory;
     private PartitionFiles files;
 
-    /** @param broker the name of the broker, or the folder if no broker is known */
-    ReplicaFiles(String broker, Disk disk, Path directory) {
+    /**
+     * @param broker the name of the broker, or the folder if no broker is known
+     * @param successor finds the folder after a move to another disk
+     */
+    ReplicaFiles(String broker, Disk disk, Path directory, Supplier<Optional<Path>> successor) {
+        this.successor = successor;
         this.broker = broker;
         this.disk = disk;
         this.directory = directory;
@@ -32,7 +39,26 @@ final class ReplicaFiles {
 
     /** Names the data directory too, for a broker that has the partition in several. */
     ReplicaFiles withDirectory() {
-        return new ReplicaFiles(broker + " in " + directory.getParent(), disk, directory);
+        return new ReplicaFiles(broker + " in " + directory.getParent(), disk, directory, successor);
+    }
+
+    boolean isInPlace() {
+        return disk.exists(directory);
+    }
+
+    /** Follows the log if it has moved. Returns false if it is nowhere. */
+    boolean follow() {
+        Optional<Path> folder = isInPlace() ? Optional.of(directory) : successor.get();
+        directory = folder.orElse(directory);
+        return folder.isPresent();
+    }
+
+    /** The next use opens the files again. */
+    void close() throws IOException {
+        if (files != null) {
+            files.close();
+            files = null;
+        }
     }
 
     PartitionFiles files() throws IOException {

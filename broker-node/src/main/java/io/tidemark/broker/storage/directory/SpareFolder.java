@@ -65,8 +65,17 @@ public record SpareFolder(Kind kind, Path path, PartitionId id, String move, Com
 
     /** Blocking: returns those of a data directory. Their names are durable afterwards, so other disks may rely on them. */
     public static List<SpareFolder> list(Disk disk, Path root) throws IOException {
+        List<SpareFolder> found = among(disk, root, disk.list(root));
+        if (!found.isEmpty()) {
+            disk.syncDirectory(root);
+        }
+        return found;
+    }
+
+    /** Blocking: returns those among these entries of a data directory. Only reads. */
+    public static List<SpareFolder> among(Disk disk, Path root, List<String> names) throws IOException {
         List<SpareFolder> found = new ArrayList<>();
-        for (String name : new TreeSet<>(disk.list(root))) {
+        for (String name : new TreeSet<>(names)) {
             Matcher parts = NAME.matcher(name);
             if (!Character.isDigit(name.charAt(name.length() - 1)) && parts.matches()) {
                 Kind kind = Kind.valueOf(parts.group(7).toUpperCase(Locale.ROOT));
@@ -85,14 +94,11 @@ public record SpareFolder(Kind kind, Path path, PartitionId id, String move, Com
                                 : ""));
             }
         }
-        if (!found.isEmpty()) {
-            disk.syncDirectory(root);
-        }
         return found;
     }
 
     /** True if this is the complete copy of that original. */
-    boolean completes(SpareFolder original) {
+    public boolean completes(SpareFolder original) {
         return kind == Kind.FUTURE
                 && original.kind == Kind.MOVED
                 && id.equals(original.id)

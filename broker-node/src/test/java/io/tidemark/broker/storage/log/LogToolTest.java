@@ -1,7 +1,9 @@
 package io.tidemark.broker.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.model.TopicId;
 import io.tidemark.tools.log.LogTool;
 import java.io.ByteArrayOutputStream;
@@ -15,11 +17,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tool behind scripts/log.sh, on the files of two brokers that are still running. */
 @Tag("core")
@@ -54,17 +60,108 @@ class LogToolTest {
     }
 
     private Run run(String... words) {
+        return run(() -> {}, words);
+    }
+
+    /** @param meanwhile runs when the tool prints its first result, so after it has found the logs */
+    private Run run(Gate.Action meanwhile, String... words) {
         List<String> all = new ArrayList<>(List.of(words));
         if (!all.contains("--dir")) {
             rigs.forEach(rig -> all.addAll(List.of("--dir", rig.root.toString())));
         }
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int from, int length) {
+                if (size() == 0) {
+                    assertThatCode(meanwhile::run).doesNotThrowAnyException();
+                }
+                super.write(bytes, from, length);
+            }
+        };
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int status = LogTool.run(
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 all.toArray(String[]::new));
         return new Run(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    private static Path format(Path directory, int broker) throws IOException {
+        Files.writeString(
+                Files.createDirectories(directory).resolve("meta.properties"),
+                "tidemark.format.version=1\nversion=1\ncluster.id=c\nnode.id=" + broker + "\ndirectory.id="
+                        + new TopicId(1, directory.hashCode()));
+        return directory;
+    }
+
+    /** Gives broker 2 a second disk, and both brokers a log that is read first. It is damaged on broker 1. */
+    private String[] withSecondDisk(String command) throws IOException {
+        List<String> words = new ArrayList<>(List.of(command));
+        for (LogRig rig : rigs) {
+            Path first = Files.createDirectory(
+                    format(rig.root, 1 + rigs.indexOf(rig)).resolve("first-0"));
+            Files.copy(rigs.get(0).segment(0), first.resolve(Segment.fileName(0)));
+            words.addAll(List.of("--dir", rig.root.toString()));
+        }
+        LogRig.damage(rigs.get(0).root.resolve("first-0").resolve(Segment.fileName(0)), 70);
+        words.addAll(List.of("--dir", format(root.resolve("second"), 2).toString()));
+        return words.toArray(String[]::new);
+    }
+
+    /** Renames the log of broker 2 as a move does before its last step. Returns the copy on the second disk. */
+    private Path beginSwitch() throws IOException {
+        String name = "topic-3." + new TopicId(1, 1) + ".1x1.0.50.1-";
+        Files.createDirectory(rigs.get(1).root.resolve(name + "moved"));
+        return Files.move(rigs.get(1).root.resolve("topic-3"), root.resolve("second/" + name + "future"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"verify", "compare", "inspect"})
+    void logThatMovesToAnotherDiskIsReadThere(String command) throws IOException {
+        String[] words = withSecondDisk(command);
+        Run atRest = run(words);
+
+        Run moving = run(
+                () -> {
+                    Path copy = beginSwitch();
+                    CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS)
+                            .execute(() -> copy.toFile()
+                                    .renameTo(copy.resolveSibling("topic-3").toFile()));
+                },
+                words);
+
+        assertThat(moving).isEqualTo(atRest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"verify", "compare", "inspect"})
+    void logThatLeavesItsBrokerIsNamedAndEndsNothing(String command) throws IOException {
+        Run run = run(
+                () -> Files.move(rigs.get(1).root.resolve("topic-3"), root.resolve("gone")), withSecondDisk(command));
+
+        assertThat(run.err()).isEqualTo("note: topic-3 of broker 2 was deleted or moved away meanwhile\n");
+        assertThat(run.status()).isEqualTo(command.equals("verify") ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "unmounted", "file"})
+    void directoryThatCannotBeReadFailsTheCommandAfterTheOthersAreRead(String name) throws IOException {
+        Files.createDirectories(root.resolve("unmounted/lost+found"));
+        Files.createFile(root.resolve("file"));
+        for (String command : List.of("verify", "compare")) {
+            Run run = run(
+                    command,
+                    "--dir",
+                    root.resolve(name).toString(),
+                    "--dir",
+                    rigs.get(0).root.toString(),
+                    "--dir",
+                    rigs.get(1).root.toString());
+
+            assertThat(run.status()).isOne();
+            assertThat(run.err()).contains("not read: " + root.resolve(name));
+            assertThat(run.out()).containsAnyOf("2 logs verified", "2 replicas agree");
+        }
     }
 
     @Test
@@ -89,10 +186,7 @@ class LogToolTest {
     @Test
     void twoCopiesOfOneBrokerAreToldApart() throws IOException {
         for (LogRig rig : rigs) {
-            Files.writeString(
-                    rig.root.resolve("meta.properties"),
-                    "tidemark.format.version=1\nversion=1\ncluster.id=c\nnode.id=1\ndirectory.id="
-                            + new TopicId(1, rigs.indexOf(rig)));
+            format(rig.root, 1);
         }
         Run run = run("compare");
         assertThat(run.err()).contains("topic-3 of broker 1 is in 2 directories");
