@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.directory;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,8 @@ final class Claims {
     private final Map<LogName, Claim> byName = new HashMap<>();
     private final Map<PartitionId, Claim> byId = new HashMap<>();
     private final Set<Claim> due = new LinkedHashSet<>();
+    /** The logs whose removal is announced. */
+    private final Set<Claim> leaving = new HashSet<>();
 
     /** Returns the claim of a log that the start has found. */
     synchronized Claim found(LogName name, PartitionId id) {
@@ -45,7 +48,14 @@ final class Claims {
 
     /** A log that is to go must not wait for a name which another one may keep for good. */
     synchronized void leaves(Claim claim) {
+        if (claim.movable) {
+            leaving.add(claim);
+        }
         want(claim, claim.held == null ? claim.hiddenName() : claim.held);
+    }
+
+    synchronized boolean hasLeaving() {
+        return !leaving.isEmpty();
     }
 
     /** The folder has given up its name, which stays taken until {@link #removed}. */
@@ -59,6 +69,7 @@ final class Claims {
 
     synchronized void removed(Claim claim) {
         claim.movable = false;
+        leaving.remove(claim);
         byId.remove(claim.id, claim);
         free(claim, claim.held);
     }

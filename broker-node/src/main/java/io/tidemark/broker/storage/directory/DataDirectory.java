@@ -52,6 +52,7 @@ public final class DataDirectory implements AutoCloseable {
     private final Checkpoints checkpoints;
     private final LossEvidence losses;
     private final RecentHighWatermarks recent;
+    private final RemovedLogs removed;
     private final Map<LogName, SegmentLog> open = new HashMap<>();
     private final Map<LogName, LogMount> movable = new ConcurrentHashMap<>();
     private boolean loading;
@@ -67,6 +68,7 @@ public final class DataDirectory implements AutoCloseable {
         this.recent = new RecentHighWatermarks(disk, root);
         this.losses = new LossEvidence(disk, root, boot, runId, lastRun, checkpoints.witnessDamaged());
         this.folders = new PartitionFolders(disk, root);
+        this.removed = new RemovedLogs(folders, checkpoints, losses, index);
     }
 
     /**
@@ -241,6 +243,7 @@ public final class DataDirectory implements AutoCloseable {
         synchronized (this) {
             Check.that(loading, "startLoading comes before the first log");
             // A new log must not inherit what is stored for an earlier topic of the same name.
+            removed.makeWayFor(name, id);
             forget(name);
             folders.makeWayFor(name);
         }
@@ -344,6 +347,7 @@ public final class DataDirectory implements AutoCloseable {
         if (closed) {
             return false;
         }
+        removed.finish();
         for (LogName to : renames.values()) {
             folders.makeWayFor(to);
         }
@@ -406,6 +410,7 @@ public final class DataDirectory implements AutoCloseable {
      * ignored: such a log may belong to a deleted topic of the same name, or may still be in creation.
      */
     public synchronized void checkpointHighWatermarks(Map<PartitionId, Long> current) throws IOException {
+        removed.finish();
         checkpoints.storeHighWatermarks(open, current);
     }
 
@@ -433,7 +438,10 @@ public final class DataDirectory implements AutoCloseable {
      */
     public synchronized Path removeLog(FoundLog log) throws IOException {
         Path renamed = folders.remove(log);
-        forget(log.name(), log.id());
+        open.remove(log.name());
+        movable.remove(log.name());
+        recent.forget(log.id());
+        removed.add(log.name(), log.id(), renamed);
         return renamed;
     }
 
@@ -451,8 +459,23 @@ public final class DataDirectory implements AutoCloseable {
         return new SetAsideRecords(movable.get(name).folder, root).keep(name, log, index, offset);
     }
 
+    /** Deletes a removed log, and finishes the removals that have waited for it. */
     public void deleteRemoved(Path renamed) throws IOException {
-        folders.deleteRemoved(renamed);
+        emptyRemoved(renamed);
+        synchronized (this) {
+            removed.finish();
+        }
+    }
+
+    /**
+     * Deletes the files of a removed log. Its folder and its entries go with the next {@link #deleteRemoved} or
+     * {@link #checkpointHighWatermarks}.
+     */
+    void emptyRemoved(Path renamed) throws IOException {
+        folders.emptyRemoved(renamed);
+        synchronized (this) {
+            removed.emptied(renamed);
+        }
     }
 
     /** Deletes the remains of a {@link #createLog} that failed, so that the name can be used again in this run. */

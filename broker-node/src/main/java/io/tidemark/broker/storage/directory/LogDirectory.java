@@ -159,8 +159,9 @@ public final class LogDirectory {
     public void remove(PartitionId log, Removal removal) {
         Recovered taken = take(log);
         if (taken != null) {
-            beside(() -> logs.remove(
-                    logs.found(taken.found().name(), log), taken.opened().log(), removal));
+            Claim claim = logs.found(taken.found().name(), log);
+            logs.leaves(claim);
+            beside(() -> logs.remove(claim, taken.opened().log(), removal));
         }
     }
 

@@ -131,7 +131,7 @@ public final class LogStore {
         renameDue(blocking);
     }
 
-    /** Announces {@link #remove}. */
+    /** Announces {@link #remove}. All announced removals share the writes of the checkpoints. */
     public void leaves(Claim claim) {
         claims.leaves(claim);
     }
@@ -197,7 +197,9 @@ public final class LogStore {
             return left;
         });
         renameDue(Runnable::run);
-        if (removed.isPresent()) {
+        if (removed.isPresent() && claims.hasLeaving()) {
+            directory.emptyRemoved(removed.get());
+        } else if (removed.isPresent()) {
             directory.deleteRemoved(removed.get());
         }
     }

@@ -9,6 +9,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.HiddenName;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -145,8 +146,22 @@ final class PartitionFolders {
         return renamed;
     }
 
+    void emptyRemoved(Path renamed) throws IOException {
+        try {
+            for (String name : disk.list(removed(renamed))) {
+                disk.delete(renamed.resolve(name));
+            }
+        } catch (NoSuchFileException e) {
+            // The partition has come back and left again, and that removal has deleted the folder.
+        }
+    }
+
     void deleteRemoved(Path renamed) throws IOException {
+        disk.delete(removed(renamed));
+    }
+
+    private static Path removed(Path renamed) {
         Check.that(renamed.toString().endsWith(DELETED_SUFFIX), "only removed partitions are deleted: %s", renamed);
-        disk.delete(renamed);
+        return renamed;
     }
 }

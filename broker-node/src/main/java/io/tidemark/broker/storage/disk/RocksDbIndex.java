@@ -388,19 +388,25 @@ public final class RocksDbIndex implements OffsetIndex {
 
     @Override
     public void deleteLog(PartitionId log) throws IOException {
-        byte[] first = IndexKeys.first(log, IndexKeys.ABORTED);
-        byte[] behind = IndexKeys.behind(log, IndexKeys.SUMMARY);
-        boolean any = with(database -> {
+        deleteLogs(Set.of(log));
+    }
+
+    @Override
+    public void deleteLogs(Set<PartitionId> logs) throws IOException {
+        deleteAll(with(database -> {
+            List<PartitionId> found = new ArrayList<>();
             try (RocksIterator iterator = database.newIterator()) {
-                iterator.seek(first);
-                iterator.status();
-                return iterator.isValid() && Arrays.compareUnsigned(iterator.key(), behind) < 0;
+                for (PartitionId log : logs) {
+                    iterator.seek(IndexKeys.first(log, IndexKeys.ABORTED));
+                    iterator.status();
+                    if (iterator.isValid()
+                            && Arrays.compareUnsigned(iterator.key(), IndexKeys.behind(log, IndexKeys.SUMMARY)) < 0) {
+                        found.add(log);
+                    }
+                }
             }
-        });
-        if (any) {
-            write(batch -> batch.deleteRange(first, behind));
-            flush();
-        }
+            return found;
+        }));
     }
 
     @Override
@@ -424,9 +430,13 @@ public final class RocksDbIndex implements OffsetIndex {
             }
             return found;
         });
-        if (!others.isEmpty()) {
+        deleteAll(others);
+    }
+
+    private void deleteAll(List<PartitionId> logs) throws IOException {
+        if (!logs.isEmpty()) {
             write(batch -> {
-                for (PartitionId log : others) {
+                for (PartitionId log : logs) {
                     batch.deleteRange(
                             IndexKeys.first(log, IndexKeys.ABORTED), IndexKeys.behind(log, IndexKeys.SUMMARY));
                 }

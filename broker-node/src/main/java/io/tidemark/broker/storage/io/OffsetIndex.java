@@ -55,6 +55,13 @@ public interface OffsetIndex extends AutoCloseable {
     /** Deletes everything about a log; durable on return. */
     void deleteLog(PartitionId log) throws IOException;
 
+    /** Like {@link #deleteLog} for each. An index on a disk writes once for all. */
+    default void deleteLogs(Set<PartitionId> logs) throws IOException {
+        for (PartitionId log : logs) {
+            deleteLog(log);
+        }
+    }
+
     /** Deletes everything about logs that are not in {@code logs}; durable on return. */
     void keepOnly(Set<PartitionId> logs) throws IOException;
 

@@ -80,6 +80,11 @@ public record RoutedIndex(Gate gate, Supplier<OffsetIndex> current) implements O
     }
 
     @Override
+    public void deleteLogs(Set<PartitionId> logs) throws IOException {
+        gate.run(() -> current.get().deleteLogs(logs));
+    }
+
+    @Override
     public void keepOnly(Set<PartitionId> logs) throws IOException {
         gate.run(() -> current.get().keepOnly(logs));
     }

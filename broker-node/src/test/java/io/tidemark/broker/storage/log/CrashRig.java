@@ -30,7 +30,7 @@ final class CrashRig {
 
     private static final Path ROOT = Path.of("/sim");
     /** The methods of the index that reach the disk at once. */
-    private static final Set<String> INDEX_FLUSHES = Set.of("flush", "deleteLog", "keepOnly");
+    private static final Set<String> INDEX_FLUSHES = Set.of("flush", "deleteLog", "deleteLogs", "keepOnly");
 
     /** How a process ends without a shutdown. */
     enum Crash {
