@@ -443,20 +443,22 @@ class UncleanReturnTest {
             write(cluster, 20);
             cluster.kill(1);
             cluster.start(1);
-            assertThat(awaitLeader(cluster).recovering())
+            assertThat(awaitLeader(cluster).history().cleanSince(0))
                     .as("only the process died")
-                    .isFalse();
+                    .isTrue();
             assertThat(read(cluster)).isEqualTo(acked);
             cluster.kill(1);
             torn(cluster, 1);
             cluster.start(1);
-            assertThat(awaitLeader(cluster).recovering())
+            assertThat(awaitLeader(cluster).history().cleanSince(0))
                     .as("something was cut")
-                    .isTrue();
+                    .isFalse();
+            Awaitility.await().until(() -> !cluster.partition(TOPIC, 0).recovering());
+            int recovered = cluster.partition(TOPIC, 0).leaderEpoch();
             assertThat(read(cluster)).isEqualTo(acked);
             cluster.stop(1);
             cluster.start(1);
-            awaitLeader(cluster);
+            assertThat(awaitLeader(cluster).history().cleanSince(recovered)).isTrue();
             write(cluster, 5);
             assertThat(read(cluster)).isEqualTo(acked);
         }
@@ -481,8 +483,8 @@ class UncleanReturnTest {
             lines.set(0, "an earlier boot");
             Files.writeString(evidence, String.join("\n", lines));
             cluster.start(1);
-            assertThat(awaitLeader(cluster).recovering()).isTrue();
-            assertThat(cluster.partition("synced", 0).recovering()).isFalse();
+            assertThat(awaitLeader(cluster).history().cleanSince(0)).isFalse();
+            assertThat(cluster.partition("synced", 0).history().cleanSince(0)).isTrue();
             assertThat(cluster.partition("synced", 0).leader()).isEqualTo(1);
         }
     }

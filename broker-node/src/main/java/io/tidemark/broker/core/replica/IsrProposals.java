@@ -30,7 +30,11 @@ final class IsrProposals {
     /** Until this moment lagging members may stay, because this broker itself was late; monotonic milliseconds. */
     private long allowanceUntilMs = FollowerProgress.NEVER;
 
-    IsrProposals(LeaderState leader, LeaderHighWatermark mark, long appliedIndex) {
+    /** Until this moment a follower that joins may end the state "recovering"; monotonic milliseconds. */
+    private final long joinersAwaitedUntilMs;
+
+    IsrProposals(LeaderState leader, LeaderHighWatermark mark, long appliedIndex, long nowMs) {
+        this.joinersAwaitedUntilMs = nowMs + leader.settings().lagTimeMaxMs();
         this.leader = leader;
         this.settings = leader.settings();
         this.log = leader.log();
@@ -219,6 +223,22 @@ final class IsrProposals {
         send(report, effects);
     }
 
+    /** R2.41: any change of the ISR ends the state "recovering". A leader that stays alone proposes its ISR unchanged. */
+    void proposeRecovered(long nowMs, Effects effects) {
+        if (nowMs >= recoveredDueMs(nowMs)) {
+            Proposal proposal = propose(leader.isr().isr(), "the leader has recovered", nowMs);
+            leader.isr(new IsrState.Reporting(leader.isr().isr(), proposal));
+            send(proposal, effects);
+        }
+    }
+
+    private long recoveredDueMs(long nowMs) {
+        if (!leader.partition().recovering() || !(leader.isr() instanceof IsrState.Committed)) {
+            return Long.MAX_VALUE;
+        }
+        return leader.followers().isEmpty() ? nowMs : Math.max(nowMs, joinersAwaitedUntilMs);
+    }
+
     /**
      * Proposes the committed ISR again, marked as a cancellation, so that the partition epoch moves (B9); the joiners
      * count until it has moved.
@@ -352,7 +372,7 @@ final class IsrProposals {
      * {@link Long#MAX_VALUE} if none.
      */
     long nextDeadlineMs(long nowMs) {
-        long next = refusals.nextMs(nowMs);
+        long next = Math.min(refusals.nextMs(nowMs), recoveredDueMs(nowMs));
         for (FollowerProgress follower : leader.followers().values()) {
             if (leader.slow().keepsOut(follower.id)
                     && leader.isr() instanceof IsrState.Committed

@@ -9,6 +9,7 @@ import java.util.List;
  *   Committed     --joiner is caught up--------------&gt; PendingExpand   (R2.11-R2.14)
  *   Committed     --member lags----------------------&gt; PendingShrink   (R2.17, R2.18)
  *   Committed     --below min ISR, floor unknown-----&gt; Reporting       (B1, rule 4)
+ *   Committed     --recovering, and nobody joins-----&gt; Reporting       (R2.41)
  *   Committed     --member is slow-------------------&gt; PendingShrink   (B24)
  *   Committed     --leader is slow-------------------&gt; HandingOver     (B25)
  *   Committed     --replica has a longer log---------&gt; GivingWay       (B26)
@@ -67,7 +68,7 @@ sealed interface IsrState {
     /** Asks the controllers to make a replica with a longer log the leader. The high watermark stands meanwhile. */
     record GivingWay(List<Integer> isr, int successor, Proposal proposal) implements IsrState {}
 
-    /** Proposes the committed ISR unchanged, to report an upper bound of the high watermark. */
+    /** Proposes the committed ISR unchanged, to report an upper bound of the high watermark or the end of a recovery. */
     record Reporting(List<Integer> isr, Proposal proposal) implements IsrState {}
 
     /**

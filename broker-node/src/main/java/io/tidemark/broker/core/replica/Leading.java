@@ -50,7 +50,7 @@ final class Leading {
         this.appends = new LeaderAppends(leader, lease, overtaking);
         this.deletions = new RecordDeletions(leader, lease, watchers);
         this.mark = new LeaderHighWatermark(leader, watchers, appends, nowMs);
-        this.proposals = new IsrProposals(leader, mark, index);
+        this.proposals = new IsrProposals(leader, mark, index, nowMs);
         this.watch = new SlowWatch(leader, nowMs);
     }
 
@@ -85,6 +85,7 @@ final class Leading {
                 state.replicas());
         leading.mark.advance(nowMs, effects);
         leading.proposals.proposeReport(nowMs, effects);
+        leading.proposals.proposeRecovered(nowMs, effects);
         return leading;
     }
 
@@ -330,6 +331,7 @@ final class Leading {
         mark.advance(nowMs, effects);
         proposals.proposeJoiners(nowMs, effects);
         proposals.proposeReport(nowMs, effects);
+        proposals.proposeRecovered(nowMs, effects);
     }
 
     /** Earliest moment at which {@link #tick} has something to do; {@link Long#MAX_VALUE} if never. */
