@@ -14,6 +14,7 @@ final class DeletedList extends ClientCommand {
         print(
                 OwnCalls.JSON.convertValue(topics, List.class),
                 topics.isEmpty() ? List.of("the cluster keeps no deleted topic") : lines(topics));
+        topics.forEach(topic -> topic.warnings().forEach(line -> terminal.note("warning: " + line)));
     }
 
     static List<String> lines(List<DeletedTopic> topics) {

@@ -42,8 +42,17 @@ final class TopicRestore extends ClientCommand {
                     "another topic has the name " + name + " now; add --as NAME, or --replace to delete that one");
         }
         print(
-                Table.object("restored", name, "id", topic.id(), "partitions", topic.partitions()),
+                Table.object(
+                        "restored",
+                        name,
+                        "id",
+                        topic.id(),
+                        "partitions",
+                        topic.partitions(),
+                        "lostPartitions",
+                        topic.lostPartitions()),
                 List.of("restored " + topic.name() + (as == null ? "" : " as " + as) + " with "
                         + Text.count(topic.partitions(), "partition")));
+        topic.warnings().forEach(line -> terminal.note("warning: " + line));
     }
 }

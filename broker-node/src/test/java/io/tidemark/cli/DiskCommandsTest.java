@@ -122,4 +122,24 @@ class DiskCommandsTest {
         await().until(() -> run(0, "topic deleted").contains("orders"));
         assertThat(run(2, "disk forget 1 a")).contains("last copy: some of the deleted topic orders");
     }
+
+    @Test
+    void restoreNamesThePartitionWhoseLastCopyWasForgotten() throws IOException {
+        String lost = unmountA().substring("orders-".length());
+        run(0, "topic delete orders --yes");
+        await().until(() -> run(0, "topic deleted").contains("has no leader"));
+        run(0, "disk forget 1 a -y");
+        String warning = "partition " + lost + " of orders lost its last complete copy";
+        await().until(() -> run(0, "topic deleted").contains(warning));
+        cluster.stop(1);
+        cluster.start(1);
+        await().until(() -> cluster.image().leaderless().isEmpty());
+
+        assertThat(run(0, "topic restore orders")).contains("restored orders", warning);
+
+        await().until(() -> cluster.image().topic("orders") != null);
+        run(0, "topic delete orders --yes");
+        await().until(() -> run(0, "topic deleted").contains("orders"));
+        assertThat(run(0, "topic restore orders --json")).contains("\"lostPartitions\":[]");
+    }
 }

@@ -15,11 +15,12 @@ public record DriveHealth(int broker, Supplier<ClusterImage> image, List<? exten
         implements MetricSource {
     public List<String> problems() {
         DiskProblems known = new DiskProblems(image.get(), broker);
+        List<String> paths =
+                drives.stream().map(drive -> drive.path().toString()).toList();
         Stream<String> offline = drives.stream()
                 .filter(drive -> drive.serving() == null)
-                .map(drive -> "the data directory " + drive.path() + " is offline: "
-                        + drive.problem().replaceAll("\\R", " ") + ". "
-                        + known.remedy(drive.path().toString()));
+                .map(drive ->
+                        known.ofPath(drive.path().toString(), drive.problem().replaceAll("\\R", " "), paths));
         return Stream.concat(offline, known.ofReplicas().stream()).toList();
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.OwnResource.DeletedTopic;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code deleted}: the topics that can be restored. */
@@ -14,10 +15,11 @@ record DeletedApi(OwnResources own) {
     record Restore(String name, String confirm) {}
 
     Rows<DeletedTopic> list(User user, Request request) {
-        return Rows.matching(
-                request,
-                Stream.of(own.read(user, OwnResource.DELETED, DeletedTopic[].class, "list the deleted topics")),
-                DeletedTopic::name);
+        return Rows.matching(request, deleted(user), DeletedTopic::name);
+    }
+
+    private Stream<DeletedTopic> deleted(User user) {
+        return Stream.of(own.read(user, OwnResource.DELETED, DeletedTopic[].class, "list the deleted topics"));
     }
 
     Done restore(User user, Request request) {
@@ -27,12 +29,17 @@ record DeletedApi(OwnResources own) {
         } else if (wanted.confirm() != null) {
             Done.confirm(wanted.name(), wanted.confirm());
         }
+        String warnings = deleted(user)
+                .filter(topic -> topic.id().equals(request.path().get(1)))
+                .flatMap(topic -> topic.warnings().stream())
+                .map(line -> ". Warning: " + line)
+                .collect(Collectors.joining());
         own.order(
                 user,
                 OwnResource.DELETED,
                 wanted.confirm() == null ? OwnResource.RESTORE : OwnResource.REPLACE,
                 TopicChanges.fitting(request.path().get(1) + " " + wanted.name()),
                 "restore the topic");
-        return new Done("restored the topic " + wanted.name());
+        return new Done("restored the topic " + wanted.name() + warnings);
     }
 }

@@ -105,6 +105,11 @@ class DiskPagesTest {
 
         OwnAdmin orders = new OwnAdmin(cluster.admin);
         orders.setForBroker(1, OwnResource.DISK_FORGET, path).get();
+        await().untilAsserted(() -> assertThat(page("/problems").lines().filter(line -> line.contains(path + " ")))
+                .singleElement()
+                .asString()
+                .contains("no replica waits for it", "'tidemark disk format 1 " + path + "'", "log.dirs")
+                .doesNotContain("disk online"));
         Files.move(Path.of(path + ".away"), Path.of(path));
         orders.setForBroker(1, OwnResource.DISK_ONLINE, path).get();
         await().untilAsserted(() ->
@@ -114,6 +119,28 @@ class DiskPagesTest {
                 .listFiles((folder, name) -> name.endsWith("-old"))[0]
                 .toPath());
         assertThat(page("/warnings")).doesNotContain("old copy");
+    }
+
+    @Test
+    void consoleSaysThatARestoredTopicHasLostACopy() throws Exception {
+        start(false);
+        String id = cluster.brokers.image().topic("orders").id().toString();
+        String path = failDiskOf(0);
+        cluster.admin.deleteTopics(List.of("orders")).all().get();
+        new OwnAdmin(cluster.admin)
+                .setForBroker(1, OwnResource.DISK_FORGET, path)
+                .get();
+        ConsoleClient console = cluster.console(1);
+
+        console.await(
+                "deleted", list -> assertThat(list.at("/rows/0/lostPartitions")).hasToString("[0]"));
+
+        assertThat(new String(
+                        console.call("POST", "deleted/" + id + "/restore", "{\"name\":\"orders\"}")
+                                .raw()
+                                .body(),
+                        StandardCharsets.UTF_8))
+                .contains("restored the topic orders", "partition 0 of orders lost its last complete copy");
     }
 
     @Test

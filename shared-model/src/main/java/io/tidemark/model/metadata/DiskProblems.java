@@ -23,6 +23,26 @@ public record DiskProblems(ClusterImage image, int broker) {
                 + "; for a new disk see docs/operating/disks.md";
     }
 
+    /**
+     * Words an entry of {@code log.dirs} that its broker cannot use.
+     *
+     * @param cause may end in a semicolon and advice
+     * @param paths all entries
+     */
+    public String ofPath(String path, String cause, List<String> paths) {
+        BrokerDisks disks = image.disks().of(broker);
+        // An offline disk whose path is in no entry may be mounted at any of them.
+        boolean awaited = disks == null
+                || disks.disks().stream()
+                        .anyMatch(disk -> disk.path().equals(path) || !disk.online() && !paths.contains(disk.path()));
+        return "the data directory " + path + " is offline: "
+                + (awaited
+                        ? cause + ". " + remedy(path)
+                        : cause.replaceFirst(";.*", "")
+                                + ". It was forgotten or never used, so no replica waits for it. Mount a new disk and run "
+                                + order("format", path) + ", or take the path out of log.dirs and restart the broker");
+    }
+
     /** Names the replicas that do not return by themselves (D8). */
     public List<String> ofReplicas() {
         List<String> lines = new ArrayList<>();

@@ -1,6 +1,8 @@
 package io.tidemark.model.metadata;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Kafka has no requests for undo and balancing. So tools read and change these two resources as if they were the settings
@@ -38,6 +40,7 @@ public final class OwnResource {
      * @param nameTaken true if another topic has the name now
      * @param absentBrokers they have replicas, and cannot erase them until they are back
      * @param awaitedBrokers they have replicas of partitions without a leader
+     * @param lostPartitions they have lost their last complete copy since the deletion; an older broker names none
      */
     public record DeletedTopic(
             String name,
@@ -48,7 +51,36 @@ public final class OwnResource {
             long untilMs,
             boolean nameTaken,
             List<Integer> absentBrokers,
-            List<Integer> awaitedBrokers) {}
+            List<Integer> awaitedBrokers,
+            List<Integer> lostPartitions) {
+        private static final int NAMED = 10;
+
+        public DeletedTopic {
+            lostPartitions = lostPartitions == null ? List.of() : lostPartitions;
+        }
+
+        /** Says what a restore does not bring back, or not yet. */
+        public List<String> warnings() {
+            List<String> lines = new ArrayList<>();
+            int lost = lostPartitions.size();
+            if (lost > 0) {
+                String some = lostPartitions.stream()
+                                .limit(NAMED)
+                                .map(String::valueOf)
+                                .collect(Collectors.joining(", "))
+                        + (lost > NAMED ? " and " + (lost - NAMED) + " more" : "");
+                lines.add(
+                        (lost == 1 ? "partition " : "partitions ") + some + " of " + name + " lost "
+                                + (lost == 1 ? "its" : "their")
+                                + " last complete copy after the deletion, as by 'disk forget'; some or all records may be missing");
+            }
+            if (!awaitedBrokers.isEmpty()) {
+                lines.add("a partition of " + name + " has no leader; bring back the brokers " + awaitedBrokers
+                        + ", or their disks");
+            }
+            return lines;
+        }
+    }
 
     private OwnResource() {}
 }

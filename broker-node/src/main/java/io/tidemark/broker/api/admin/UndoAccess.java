@@ -55,7 +55,22 @@ record UndoAccess(long offsetsMs) {
                 deletion.untilMs(),
                 image.topic(deletion.name()) != null,
                 absent,
-                awaited);
+                awaited,
+                partitions.stream()
+                        .filter(state -> lostSince(deletion, state, image))
+                        .map(state -> state.id().partition())
+                        .toList());
+    }
+
+    /**
+     * True if the partition had an unclean election after the deletion. Elections have no time, but the deletion began a
+     * leader epoch, and a replica whose disk is gone begins anew in another directory at a known time.
+     */
+    private static boolean lostSince(Deletion deletion, PartitionState state, ClusterImage image) {
+        boolean begunAnew = state.replicas().stream()
+                .map(image.disks()::of)
+                .anyMatch(disks -> disks != null && disks.site(state.id()).placedMs() > deletion.timeMs());
+        return !state.history().cleanSince(begunAnew ? -1 : state.leaderEpoch() - 1);
     }
 
     private static Stream<Integer> brokersOf(Stream<PartitionState> partitions) {

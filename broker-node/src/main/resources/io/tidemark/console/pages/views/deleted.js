@@ -1,7 +1,7 @@
 import { change, useApi } from "../parts/api.js";
 import { Action } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
-import { Card, Command, Field } from "../parts/frame.js";
+import { Card, Command, Field, Notice } from "../parts/frame.js";
 import { go, route } from "../parts/route.js";
 import { Table } from "../parts/table.js";
 import { count, duration, number, time } from "../parts/words.js";
@@ -18,17 +18,26 @@ function Restore({ topic, replace }) {
   const otherName = topic.name.slice(0, LONGEST_NAME - SUFFIX.length) + SUFFIX;
   const option = replace ? " --replace" : topic.nameTaken ? ` --as=${otherName}` : "";
   const command = h(Command, { text: `topic restore ${topic.id}${option}` });
+  const lost =
+    topic.lostPartitions.length > 0 &&
+    h(
+      Notice,
+      { tone: "warn" },
+      `Since the deletion, ${count(topic.lostPartitions.length, "partition")} lost the last complete copy. Records may be missing.`,
+    );
   return replace
     ? h(
         Action,
         { label: "Replace", title: `Replace ${topic.name}`, verb: "Replace topic", confirm: topic.name, act },
         h("p", null, "This deletes the topic that has the name now. That one can be restored in turn."),
+        lost,
         command,
       )
     : h(
         Action,
         { label: "Restore", title: `Restore ${topic.name}`, verb: "Restore topic", act },
         h("p", null, "The topic comes back with its records, its settings and the offsets of its groups."),
+        lost,
         h(Field, {
           label: "Name",
           name: "name",
