@@ -23,11 +23,11 @@ import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.quorum.core.DecideContext;
 import io.tidemark.quorum.core.Decision;
 import io.tidemark.quorum.core.OutOfService;
+import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Numbers the states of the metadata. {@link Controller#decide} and the metadata fold are executed once for each state
@@ -55,7 +55,7 @@ final class Images {
             id -> false,
             id -> false,
             OutOfService.NONE,
-            Set.of(),
+            FullDisks.NONE,
             SETTINGS);
 
     /**

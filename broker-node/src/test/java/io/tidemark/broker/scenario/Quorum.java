@@ -15,9 +15,9 @@ import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.quorum.core.DecideContext;
 import io.tidemark.quorum.core.Decision;
 import io.tidemark.quorum.core.OutOfService;
+import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Simulates the controllers: real decisions, over an ordered log whose entries are committed at once. */
@@ -78,7 +78,7 @@ final class Quorum {
                 id -> false,
                 id -> false,
                 OutOfService.NONE,
-                Set.of(),
+                FullDisks.NONE,
                 new ControllerSettings(CLUSTER_ID, 1, 3));
         Decision decision = Controller.decide(seen, command, context);
         boolean effective = append(seen, index, decision.cause(), decision.records(), decision.reply());

@@ -36,7 +36,7 @@ public final class Controller {
             return Decision.nothing(refusal, Causes.controller(kind(command), "the request is invalid"));
         }
         return DiskPlacement.placed(
-                pending, UncleanRecovery.told(pending, command, decided(pending, command, context)), context.now());
+                pending, command, UncleanRecovery.told(pending, command, decided(pending, command, context)), context);
     }
 
     private static Decision decided(ClusterImage pending, QuorumCommand command, DecideContext context) {

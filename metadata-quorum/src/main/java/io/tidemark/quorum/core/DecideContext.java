@@ -3,7 +3,7 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.WallTime;
-import java.util.Set;
+import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  *     still has time to answer a question that was sent there (B5)
  * @param movedLately true if that partition was taken from an isolated leader within the last minute (B13)
  * @param outOfService replicas that are out of service although their brokers are live (R7.24)
- * @param fullBrokers their disks have no room for new partitions (R7.112)
+ * @param full the brokers and directories that have no room for new partitions (R7.112)
  */
 public record DecideContext(
         WallTime now,
@@ -27,5 +27,5 @@ public record DecideContext(
         IntPredicate stillAnswers,
         Predicate<PartitionId> movedLately,
         OutOfService outOfService,
-        Set<Integer> fullBrokers,
+        FullDisks full,
         ControllerSettings settings) {}

@@ -1,7 +1,6 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskChoice;
@@ -23,7 +22,7 @@ final class DiskPlacement {
     private DiskPlacement() {}
 
     /** Adds the sites of the replicas that the decision assigns, so that both are in one entry. */
-    static Decision placed(ClusterImage image, Decision decision, WallTime now) {
+    static Decision placed(ClusterImage image, QuorumCommand command, Decision decision, DecideContext context) {
         if (image.disks().isEmpty()) {
             return decision;
         }
@@ -41,11 +40,18 @@ final class DiskPlacement {
             }
         }
         List<MetadataRecord> records = new ArrayList<>();
+        Map<PartitionId, String> planned = new HashMap<>();
+        if (command instanceof QuorumCommand.MoveReplicas balancer) {
+            balancer.moves().forEach(move -> planned.put(move.id(), move.directory()));
+        }
         added.forEach((broker, ids) -> {
             if (image.disks().of(broker) != null) {
-                DiskChoice choice = new DiskChoice(image.disks().of(broker), now.ms());
+                DiskChoice choice =
+                        new DiskChoice(image.disks().of(broker), context.now().ms());
                 Map<PartitionId, Site> sites = new HashMap<>();
-                ids.forEach(id -> sites.put(id, choice.next()));
+                ids.forEach(id -> sites.put(
+                        id,
+                        choice.next(planned.getOrDefault(id, ""), context.full().directories())));
                 records.addAll(MetadataRecord.ReplicasPlaced.of(broker, sites, false));
             }
         });

@@ -36,6 +36,7 @@ final class ReplicaSites {
     private final int broker;
     private final Map<String, ReturnedLogs> opened;
     private final DiskChoice choice;
+    private final Set<String> full;
     private final List<MetadataRecord.PartitionChanged> changes = new ArrayList<>();
     private final Map<PartitionId, Site> moved = new HashMap<>();
     private final Map<PartitionId, Site> renewed = new HashMap<>();
@@ -53,6 +54,7 @@ final class ReplicaSites {
         this.after = after;
         this.broker = before.brokerId();
         this.opened = opened;
+        this.full = context.full().directories();
         this.choice = new DiskChoice(after, context.now().ms());
     }
 
@@ -106,7 +108,7 @@ final class ReplicaSites {
         }
         return after.isOnline(old.directory())
                 ? judge(id, Site.in(old.directory()), !old.moving())
-                : judge(id, choice.next(), false);
+                : judge(id, choice.next("", full), false);
     }
 
     private String longest(List<String> holders, PartitionId id) {

@@ -79,7 +79,7 @@ final class BalancerThread implements AutoCloseable {
         submitted = CompletableFuture.allOf(balancer().due(image, clock.mono(), clock.wall()).stream()
                 .map(commands::send)
                 .toArray(CompletableFuture[]::new));
-        decisions.fullBrokers(balancer.fullBrokers(image, clock.mono()));
+        decisions.fullDisks(balancer.fullDisks(image, clock.mono()));
         Optional<String> newest = balancer.warning(clock.wall());
         if (!newest.equals(warning)) {
             newest.ifPresent(LOG::warn);

@@ -24,10 +24,10 @@ import io.tidemark.quorum.core.OutOfService;
 import io.tidemark.quorum.core.ProcessWatch;
 import io.tidemark.quorum.core.RivalProcesses;
 import io.tidemark.quorum.core.StatelessChecks;
+import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Connects the rules of {@code quorum.core} with the broker sessions and the other soft state of the active controller.
@@ -46,7 +46,7 @@ public final class CoreDecisions implements DecisionMaker {
     private final LeadersMoved moved = new LeadersMoved();
     private final RivalProcesses rivals = new RivalProcesses();
     private OutOfService outOfService = OutOfService.NONE;
-    private volatile Set<Integer> full = Set.of();
+    private volatile FullDisks full = FullDisks.NONE;
 
     /** Without periodic leader elections. */
     public CoreDecisions(ControllerSettings settings, long sessionMs, long heartbeatIntervalMs) {
@@ -202,8 +202,8 @@ public final class CoreDecisions implements DecisionMaker {
     }
 
     @Override
-    public void fullBrokers(Set<Integer> ids) {
-        full = ids;
+    public void fullDisks(FullDisks newest) {
+        full = newest;
     }
 
     @Override

@@ -10,9 +10,9 @@ import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.quorum.core.Decision;
 import io.tidemark.quorum.core.HeartbeatOutcome;
 import io.tidemark.quorum.core.ProcessWatch;
+import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The decisions of the active controller, as the Ratis side needs them: commands decided on images, and the sessions of
@@ -74,8 +74,8 @@ public interface DecisionMaker {
     /** Reports that the connection with that broker's heartbeats has ended abruptly. */
     default void hungUp(int brokerId) {}
 
-    /** Reports the brokers that new partitions should avoid. */
-    default void fullBrokers(Set<Integer> ids) {}
+    /** Reports the brokers and directories that new partitions should avoid. */
+    default void fullDisks(FullDisks newest) {}
 
     /** Returns the brokers whose death only the session timeout would show, each with the reason. */
     Map<Integer, String> fastPathOff();

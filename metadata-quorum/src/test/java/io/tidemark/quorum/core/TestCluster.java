@@ -24,6 +24,7 @@ import io.tidemark.model.metadata.QuorumCommand.IsrMember;
 import io.tidemark.model.metadata.QuorumCommand.IsrProposal;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -120,7 +121,7 @@ final class TestCluster {
                 answering::contains,
                 movedLately::contains,
                 outOfService,
-                Set.of(),
+                FullDisks.NONE,
                 settings);
     }
 

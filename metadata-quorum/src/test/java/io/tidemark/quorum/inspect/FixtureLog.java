@@ -18,6 +18,7 @@ import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.quorum.core.DecideContext;
 import io.tidemark.quorum.core.Decision;
 import io.tidemark.quorum.core.OutOfService;
+import io.tidemark.quorum.core.balance.FullDisks;
 import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.NodeFiles;
 import java.io.BufferedOutputStream;
@@ -31,7 +32,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
@@ -117,7 +117,7 @@ final class FixtureLog implements AutoCloseable {
                 id -> false,
                 partition -> false,
                 OutOfService.NONE,
-                Set.of(),
+                FullDisks.NONE,
                 new ControllerSettings(CLUSTER, 1, 1));
         Decision decision = Controller.decide(image, command, context);
         return append(new MetadataEntry(

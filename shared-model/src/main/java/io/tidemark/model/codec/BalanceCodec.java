@@ -49,7 +49,8 @@ public final class BalanceCodec {
                         .setPartitionEpoch(move.partitionEpoch())
                         .setSource(move.from())
                         .setTarget(move.to())
-                        .setReasonValue(move.reason().ordinal())));
+                        .setReasonValue(move.reason().ordinal())
+                        .setDirectory(move.directory())));
         return builder.build();
     }
 
@@ -61,7 +62,8 @@ public final class BalanceCodec {
                                 move.getPartitionEpoch(),
                                 move.getSource(),
                                 move.getTarget(),
-                                reason(move.getReason())))
+                                reason(move.getReason()),
+                                move.getDirectory()))
                         .toList(),
                 command.getWhy());
     }

@@ -288,7 +288,12 @@ public sealed interface QuorumCommand {
     record MoveReplicas(List<ReplicaMove> moves, String why) implements QuorumCommand, Duty {}
 
     /** @param reason NONE cancels the move, and LEADERS only exchanges the places of two replicas */
-    record ReplicaMove(PartitionId id, int partitionEpoch, int from, int to, MoveReason reason) {}
+    record ReplicaMove(PartitionId id, int partitionEpoch, int from, int to, MoveReason reason, String directory) {
+        /** Leaves the directory of the new replica to the controller. */
+        public ReplicaMove(PartitionId id, int partitionEpoch, int from, int to, MoveReason reason) {
+            this(id, partitionEpoch, from, to, reason, "");
+        }
+    }
 
     record RetireBroker(int brokerId, boolean retiring, String client) implements QuorumCommand {}
 

@@ -9,10 +9,10 @@ import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The balancer during one term of the active controller: takes the brokers' reports, and runs the passes. Not thread-safe. */
@@ -79,7 +79,7 @@ public final class Balancer {
         Planner.Plan plan = Planner.plan(image, loads, timers, now, wall);
         timers = plan.timers();
         busy = plan.busy() || purge.isPresent();
-        return Stream.of(purge.stream().toList(), Rebuilds.due(image, loads, now, wall), plan.commands())
+        return Stream.of(purge.stream().toList(), plan.commands())
                 .<QuorumCommand>flatMap(List::stream)
                 .toList();
     }
@@ -100,13 +100,29 @@ public final class Balancer {
         return Planner.plan(image, loads, timers, now, wall).report();
     }
 
-    /** The brokers that new partitions avoid. */
-    public Set<Integer> fullBrokers(ClusterImage image, MonoTime now) {
-        return image.brokers().values().stream()
-                .filter(broker -> loads.of(broker, now) != null
-                        && loads.of(broker, now).disk().used() > Relief.ROOMY)
-                .map(BrokerState::id)
-                .collect(Collectors.toUnmodifiableSet());
+    /** Returns the brokers and directories that new partitions avoid. */
+    public FullDisks fullDisks(ClusterImage image, MonoTime now) {
+        Set<Integer> crowded = new HashSet<>();
+        Set<Integer> refusing = new HashSet<>();
+        Set<String> directories = new HashSet<>();
+        for (BrokerState broker : image.brokers().values()) {
+            Loads.OfBroker report = loads.of(broker, now);
+            if (report == null) {
+                continue;
+            }
+            report.disk().directories().stream()
+                    .filter(QuorumQuery.DirectoryLoad::lacksReserve)
+                    .forEach(one -> directories.add(one.id()));
+            if (report.disk().lacksReserve()
+                    || image.disks().of(broker).disks().stream()
+                            .allMatch(disk -> !disk.takesReplicas() || directories.contains(disk.id()))) {
+                refusing.add(broker.id());
+            }
+            if (refusing.contains(broker.id()) || report.disk().used() > Relief.ROOMY) {
+                crowded.add(broker.id());
+            }
+        }
+        return new FullDisks(Set.copyOf(crowded), Set.copyOf(refusing), Set.copyOf(directories));
     }
 
     /** Names the last early purge. */

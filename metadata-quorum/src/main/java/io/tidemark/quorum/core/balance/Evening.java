@@ -210,7 +210,7 @@ final class Evening {
         String why;
         if (reason == MoveReason.EVEN
                 && fitting.stream().noneMatch(part -> gap.low().hasRoom(part, Relief.ROOMY))) {
-            why = "the disk of broker " + gap.low().id + " would be filled beyond 80 %";
+            why = "any disk of broker " + gap.low().id + " would be filled beyond 80 % or into its reserve";
         } else if (fitting.stream().anyMatch(part -> part.state.placing().pinned())) {
             why = "clients have placed the partitions that could move; 'tidemark balance unpin' frees them";
         } else if (fitting.stream().anyMatch(part -> part.isNew)) {

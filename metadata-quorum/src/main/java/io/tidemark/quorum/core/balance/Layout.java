@@ -47,6 +47,7 @@ final class Layout {
                 add(new Part(topic, state, loads), create);
             }
         }
+        nodes.values().forEach(node -> node.room.shareOut(node.report == null ? Map.of() : node.report.bytes()));
         nodes.values().stream()
                 .filter(node -> node.rack != null && !node.retiring)
                 .forEach(node -> lasting.add(node.rack));
@@ -69,6 +70,9 @@ final class Layout {
         int place = 0;
         for (Integer id : state.replicas()) {
             Node node = nodes.computeIfAbsent(id, create);
+            if (state.isr().size() < state.replicas().size() && !state.isr().contains(id)) {
+                node.room.catchesUp(part, node.holds(part));
+            }
             if (state.removing().contains(id)) {
                 node.leaving += part.bytes;
             } else {
@@ -103,6 +107,8 @@ final class Layout {
         } else {
             topicsOf(from).merge(part.topic.id(), -1, Integer::sum);
             topicsOf(move.to()).merge(part.topic.id(), 1, Integer::sum);
+            part.directory =
+                    move.to().room.take(part, Relief.limit(move.reason())).orElseThrow();
             put(part, part.placeOf(from), move.to());
             from.parts.remove(part);
             from.used -= part.bytes;

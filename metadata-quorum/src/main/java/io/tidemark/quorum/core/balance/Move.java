@@ -26,6 +26,7 @@ record Move(Part part, Node from, Node to, MoveReason reason, String why) {
     }
 
     QuorumCommand.ReplicaMove row() {
-        return new QuorumCommand.ReplicaMove(part.state.id(), part.state.partitionEpoch(), from.id, to.id, reason);
+        return new QuorumCommand.ReplicaMove(
+                part.state.id(), part.state.partitionEpoch(), from.id, to.id, reason, part.directory);
     }
 }

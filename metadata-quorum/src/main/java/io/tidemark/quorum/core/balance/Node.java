@@ -13,10 +13,10 @@ final class Node {
 
     final boolean present;
     final boolean retiring;
-    private final boolean cordoned;
     /** Null if it has not reported. */
     final Loads.OfBroker report;
 
+    final Room room;
     final List<Part> parts = new ArrayList<>();
     private final double[] loads = new double[Load.values().length];
 
@@ -33,8 +33,8 @@ final class Node {
         this.rack = state == null ? null : state.rack();
         this.present = state != null && state.active();
         this.retiring = image.retiring().contains(id);
-        this.cordoned = image.disks().isCordoned(id);
         this.report = report;
+        this.room = new Room(image.disks().of(id), report == null ? null : report.disk(), image.timestampMs());
         this.used = report == null ? 0 : capacity() - report.disk().free() - report.logBytes();
     }
 
@@ -47,8 +47,9 @@ final class Node {
         return capacity() <= 0 ? 0 : (double) used / capacity();
     }
 
+    /** True if one of its directories, and also the broker as a whole, stays below that fraction with the replica. */
     boolean hasRoom(Part part, double limit) {
-        return !cordoned
+        return room.takes(part, limit)
                 && (capacity() <= 0
                         || !report.disk().lacksReserve() && used + leaving + part.bytes < limit * capacity());
     }

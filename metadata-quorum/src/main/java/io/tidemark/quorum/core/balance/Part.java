@@ -17,6 +17,10 @@ final class Part {
     boolean movable;
     /** True while it stays where the controller has just placed it; see {@link NewPartitions}. */
     boolean isNew;
+    /** True if its last move was cancelled lately because the target lacked room. */
+    boolean failedForRoom;
+    /** The directory for the new replica of its planned move; "" if the target has one plain directory. */
+    String directory = "";
 
     Part(TopicState topic, PartitionState state, Loads loads) {
         Loads.OfPartition known = loads.of(state.id());

@@ -54,6 +54,7 @@ final class Planner {
         List<Node> lost = lost();
         List<Move> begun = new RunningMoves(layout, timers, nowMs, node -> acts && lost.contains(node), obstacles::add)
                 .corrections();
+        List<QuorumCommand> commands = new ArrayList<>(Rebuilds.plan(layout, obstacles::add));
         List<Integer> silent = layout.targets.stream()
                 .filter(node -> node.report == null)
                 .map(node -> node.id)
@@ -70,7 +71,6 @@ final class Planner {
                 begun.add(move);
             }
         }
-        List<QuorumCommand> commands = new ArrayList<>();
         begun.stream()
                 .collect(Collectors.groupingBy(Move::why, LinkedHashMap::new, Collectors.toList()))
                 .forEach((why, moves) -> commands.add(new QuorumCommand.MoveReplicas(

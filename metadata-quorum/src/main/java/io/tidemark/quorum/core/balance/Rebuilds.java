@@ -1,35 +1,30 @@
 package io.tidemark.quorum.core.balance;
 
-import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BrokerDisks;
-import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.DiskChoice;
 import io.tidemark.model.metadata.DiskState;
-import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.Site;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Plans where the replicas of the disks that brokers have given up are rebuilt (D8). */
 final class Rebuilds {
-    private static final double FULL = 0.85;
     private static final int MOST_AT_ONCE = 1_000;
 
     private Rebuilds() {}
 
-    static List<QuorumCommand> due(ClusterImage image, Loads loads, MonoTime now, WallTime wall) {
+    static List<QuorumCommand> plan(Layout layout, Consumer<String> obstacles) {
         List<QuorumCommand> commands = new ArrayList<>();
-        for (BrokerDisks broker : image.disks().all()) {
+        for (BrokerDisks broker : layout.image.disks().all()) {
             if (broker.disks().stream().anyMatch(disk -> disk.status() == DiskState.Status.GIVEN_UP)
-                    && image.broker(broker.brokerId()).active()) {
-                Map<PartitionId, Site> sites = sites(image, broker, loads, now, wall);
+                    && layout.nodes.get(broker.brokerId()).present) {
+                Map<PartitionId, Site> sites = sites(layout, broker, obstacles);
                 if (!sites.isEmpty()) {
                     commands.add(new QuorumCommand.RebuildReplicas(broker.brokerId(), sites));
                 }
@@ -38,39 +33,36 @@ final class Rebuilds {
         return commands;
     }
 
-    private static Map<PartitionId, Site> sites(
-            ClusterImage image, BrokerDisks broker, Loads loads, MonoTime now, WallTime wall) {
-        Map<String, Long> coming = new HashMap<>();
-        List<PartitionState> lost = new ArrayList<>();
-        for (PartitionId id : image.partitionsOf(broker.brokerId())) {
-            PartitionState state = image.partition(id);
-            DiskState offline = broker.offlineDisk(id);
-            if (offline == null && !state.isr().contains(broker.brokerId())) {
-                // Counted whole, because the last report of the disk may show none of it.
-                coming.merge(broker.site(id).directory(), loads.of(id).bytes, Long::sum);
-            } else if (offline != null
-                    && offline.status() == DiskState.Status.GIVEN_UP
-                    && state.hasLeader()
-                    && loads.of(image.broker(state.leader()), now) != null) {
-                lost.add(state);
+    private static Map<PartitionId, Site> sites(Layout layout, BrokerDisks broker, Consumer<String> obstacles) {
+        Node node = layout.nodes.get(broker.brokerId());
+        List<Part> lost = layout.parts.stream()
+                .filter(part -> part.state.replicas().contains(node.id)
+                        && isGivenUp(broker.offlineDisk(part.state.id()))
+                        && part.state.hasLeader()
+                        && layout.nodes.get(part.state.leader()).report != null)
+                .sorted(Comparator.<Part>comparingInt(part -> part.state.isr().size())
+                        .thenComparing(part -> part.state.id()))
+                .toList();
+        Map<PartitionId, Site> sites = new TreeMap<>();
+        Part stuck = null;
+        for (int i = 0; i < lost.size() && sites.size() < MOST_AT_ONCE; i++) {
+            Part part = lost.get(i);
+            Optional<String> directory = node.room.take(part, Relief.FULL);
+            if (directory.isPresent()) {
+                sites.put(part.state.id(), Site.in(directory.get()));
+            } else if (stuck == null) {
+                stuck = part;
             }
         }
-        lost.sort(Comparator.<PartitionState>comparingInt(state -> state.isr().size())
-                .thenComparing(PartitionState::id));
-        DiskChoice choice = new DiskChoice(broker, wall.ms());
-        Map<PartitionId, Site> sites = new TreeMap<>();
-        for (int i = 0; i < lost.size() && sites.size() < MOST_AT_ONCE; i++) {
-            PartitionId id = lost.get(i).id();
-            long bytes = loads.of(id).bytes;
-            choice.next(
-                            bytes,
-                            disk -> disk.takesReplicas()
-                                    && disk.filled(coming.getOrDefault(disk.id(), 0L) + bytes) <= FULL)
-                    .ifPresent(disk -> {
-                        coming.merge(disk, bytes, Long::sum);
-                        sites.put(id, Site.in(disk));
-                    });
+        if (stuck != null) {
+            obstacles.accept(
+                    layout.nameOf(stuck) + " cannot be rebuilt on broker " + node.id
+                            + ": it would fill any disk that is left beyond 85 % or into its reserve; make room there, or bring in a new disk with 'disk format'");
         }
         return sites;
+    }
+
+    private static boolean isGivenUp(DiskState disk) {
+        return disk != null && disk.status() == DiskState.Status.GIVEN_UP;
     }
 }

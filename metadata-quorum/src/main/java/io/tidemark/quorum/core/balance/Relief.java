@@ -35,6 +35,11 @@ final class Relief {
         this.obstacles = obstacles;
     }
 
+    /** Returns the fraction of a disk that such a move may fill. */
+    static double limit(MoveReason reason) {
+        return reason.evacuates() ? BRIM : ROOMY;
+    }
+
     void evacuate(List<Node> brokers, MoveReason reason) {
         record Replica(Node node, Part part) {}
         List<Replica> replicas = new ArrayList<>();
@@ -87,7 +92,7 @@ final class Relief {
         return Optional.of(
                 allowed.stream().anyMatch(to -> to.hasRoom(part, BRIM))
                         ? "its last copy made no progress; check the brokers' logs"
-                        : "it would fill any other disk beyond 90 %; add a broker, or shorten a retention");
+                        : "it would fill any other disk beyond 90 % or into its reserve; add a broker or a disk, or shorten a retention");
     }
 
     void relieveDisks() {
@@ -139,8 +144,9 @@ final class Relief {
             stuck = move(part, from, MoveReason.RACKS) ? stuck : part;
         }
         if (stuck != null) {
-            obstacles.accept(layout.nameOf(stuck)
-                    + " could be in more racks, but their disks would be filled beyond 80 %; add a broker there");
+            obstacles.accept(
+                    layout.nameOf(stuck)
+                            + " could be in more racks, but their disks would be filled beyond 80 % or into their reserve; add a broker there");
         }
     }
 
@@ -158,9 +164,8 @@ final class Relief {
         Optional<Node> target = !part.movable
                 ? Optional.empty()
                 : layout.targets.stream()
-                        .filter(to -> to.hasRoom(part, reason.evacuates() ? BRIM : ROOMY)
-                                && part.placeOf(to) < 0
-                                && !timers.hasStalled(part, to))
+                        .filter(to ->
+                                to.hasRoom(part, limit(reason)) && part.placeOf(to) < 0 && !timers.hasStalled(part, to))
                         .filter(to -> reason == MoveReason.RACKS
                                 ? part.replicasIn(to.rack) == 0
                                 : layout.racksAllow(part, from, to))

@@ -20,6 +20,8 @@ public final class RunningMoves {
     static final long TARGET_LOST_MS = 2 * 60_000L;
     /** The longest wait for an absent member of the ELR, so that a retirement ends even if repairs are put off. */
     static final long SEAT_KEPT_MS = 15 * 60_000L;
+    /** For so long, a replica whose move was cancelled for lack of room needs a margin. */
+    private static final long FAILED_FOR_ROOM_MS = 60 * 60_000L;
 
     private final Layout layout;
     private final Timers timers;
@@ -57,6 +59,11 @@ public final class RunningMoves {
         Map<PartitionId, Timers.Progress> before = Map.copyOf(timers.progress);
         timers.progress.clear();
         timers.stalled.values().removeIf(last -> nowMs - last.sinceMs() > 2 * STALLED_MS);
+        timers.failedForRoomAt.values().removeIf(atMs -> nowMs - atMs > FAILED_FOR_ROOM_MS);
+        if (!timers.failedForRoomAt.isEmpty()) {
+            layout.parts.forEach(part -> part.failedForRoom = timers.failedForRoomAt.containsKey(part.state.id()));
+        }
+        layout.nodes.values().forEach(this::tellOfWaitingCopy);
         List<Move> corrections = new ArrayList<>();
         for (Move move : layout.running) {
             PartitionState state = move.part().state;
@@ -79,6 +86,22 @@ public final class RunningMoves {
         return corrections;
     }
 
+    /** Names one of the copies that the balancer has not begun, and so cannot cancel. */
+    private void tellOfWaitingCopy(Node node) {
+        node.room.waiting().entrySet().stream()
+                .filter(copy -> node.present
+                        && copy.getValue() > 0
+                        && !copy.getKey().state.isMovingTo(node.id))
+                .findFirst()
+                .ifPresent(copy -> obstacles.accept(layout.nameOf(copy.getKey()) + " waits for room on broker "
+                        + node.id
+                        + ", whose disk would reach its reserve with another " + Quantities.bytes(copy.getValue())
+                        + "; make room there, or "
+                        + (copy.getKey().state.adding().contains(node.id)
+                                ? "cancel the reassignment"
+                                : "reassign the partition")));
+    }
+
     private Optional<String> hopeless(Move move) {
         Node to = move.to();
         Timers.Progress progress = timers.progress.get(move.part().state.id());
@@ -86,8 +109,10 @@ public final class RunningMoves {
             return Optional.of("is lost");
         } else if (to.retiring) {
             return Optional.of("retires");
-        } else if (to.report != null && to.report.disk().used() > Relief.BRIM) {
-            return Optional.of("has a full disk");
+        } else if (to.room.usedAround(move.part()) > Relief.BRIM
+                || to.room.waiting().containsKey(move.part())) {
+            timers.failedForRoomAt.put(move.part().state.id(), nowMs);
+            return Optional.of("would have a full disk");
         } else if (move.reason() == MoveReason.RETIRE && move.from().present && !move.from().retiring) {
             return Optional.of("need not replace broker " + move.from().id + " any more");
         } else if (nowMs - progress.sinceMs() >= STALLED_MS) {

@@ -34,6 +34,8 @@ final class Timers {
     final Map<PartitionId, Progress> stalled = new HashMap<>();
 
     NewPartitions newPartitions = NewPartitions.UNKNOWN;
+    /** When the last move of a partition was cancelled because its target lacked room. */
+    final Map<PartitionId, Long> failedForRoomAt = new HashMap<>();
 
     Timers(long beganMs) {
         this.beganMs = beganMs;
@@ -49,6 +51,7 @@ final class Timers {
         copy.evening.addAll(evening);
         copy.progress.putAll(progress);
         copy.stalled.putAll(stalled);
+        copy.failedForRoomAt.putAll(failedForRoomAt);
         copy.filling.addAll(filling);
         copy.newPartitions = newPartitions;
         return copy;

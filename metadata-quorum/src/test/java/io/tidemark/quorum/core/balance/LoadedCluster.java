@@ -11,6 +11,8 @@ import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.DiskReport;
+import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataEntry;
@@ -34,6 +36,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Runs the real balancer and the real rules of the controller on brokers that are only numbers. Checks the limits of each move. */
@@ -58,6 +61,15 @@ final class LoadedCluster {
     long nowMs;
     /** Bytes on each disk that belong to no listed log. */
     long unlisted;
+
+    /** Bytes of other files, by directory. */
+    final Map<String, Long> ballast = new HashMap<>();
+    /** The directories that share a file system with others, and its name. */
+    final Map<String, String> volumes = new HashMap<>();
+    /** Of each directory. */
+    long reserve;
+    /** True if brokers with several directories report only their sum. */
+    boolean oldBrokers;
 
     long movedBytes;
     int moves;
@@ -89,7 +101,7 @@ final class LoadedCluster {
                         id -> false,
                         id -> false,
                         OutOfService.NONE,
-                        balancer == null ? Set.of() : balancer.fullBrokers(image, now),
+                        balancer == null ? FullDisks.NONE : balancer.fullDisks(image, now),
                         new ControllerSettings("c", 1, 3)));
         ClusterImage before = image;
         image = image.apply(
@@ -141,6 +153,27 @@ final class LoadedCluster {
                 List.of()));
         back(id);
         return id;
+    }
+
+    /** Adds a broker whose directories have these sizes. Their ids are like 2a, 2b. */
+    int addWithDisks(long... capacities) {
+        int id = disks.size() + 1;
+        disks.put(id, LongStream.of(capacities).sum());
+        List<DiskReport> reports = new ArrayList<>();
+        for (long capacity : capacities) {
+            String name = "" + id + (char) ('a' + reports.size());
+            reports.add(new DiskReport(
+                    new DiskState(name, "/" + name, DiskState.Status.ONLINE, false, capacity, capacity, ""),
+                    List.of()));
+        }
+        run(QuorumCommand.RegisterBroker.of(
+                "c", id, "run", List.of(new Endpoint("PLAINTEXT", "b", id)), "a", new DiskReport.All(reports, true)));
+        back(id);
+        return id;
+    }
+
+    String directoryOf(int broker, PartitionId id) {
+        return image.disks().of(broker).site(id).directory();
     }
 
     private QuorumCommand.BrokerRef ref(int id) {
@@ -290,6 +323,37 @@ final class LoadedCluster {
                 });
     }
 
+    private QuorumQuery.DiskLoad severalDisks(int broker, List<QuorumQuery.ReplicaLoad> rows) {
+        Map<String, Long> used = new HashMap<>();
+        ballast.forEach((directory, bytes) -> used.merge(volumeOf(directory), bytes, Long::sum));
+        rows.forEach(row -> used.merge(volumeOf(directoryOf(broker, row.id())), row.bytes(), Long::sum));
+        List<QuorumQuery.DirectoryLoad> loads = new ArrayList<>();
+        List<DiskReport> reports = new ArrayList<>();
+        for (DiskState disk : image.disks().of(broker).disks()) {
+            long free = disk.capacity() - used.getOrDefault(volumeOf(disk.id()), 0L);
+            reports.add(new DiskReport(
+                    new DiskState(disk.id(), disk.path(), disk.status(), false, disk.capacity(), free, ""), List.of()));
+            if (disk.online()) {
+                loads.add(new QuorumQuery.DirectoryLoad(
+                        disk.id(), volumeOf(disk.id()), disk.capacity(), free, reserve, free < reserve));
+            }
+        }
+        reportDisks(broker, reports);
+        return new QuorumQuery.DiskLoad(
+                loads.stream().mapToLong(QuorumQuery.DirectoryLoad::capacity).sum(),
+                loads.stream().mapToLong(QuorumQuery.DirectoryLoad::free).sum(),
+                loads.stream().allMatch(QuorumQuery.DirectoryLoad::lacksReserve),
+                oldBrokers ? List.of() : loads);
+    }
+
+    private String volumeOf(String directory) {
+        return volumes.getOrDefault(directory, directory);
+    }
+
+    void reportDisks(int broker, List<DiskReport> reports) {
+        run(new QuorumCommand.ReportDisks(broker, ref(broker).brokerEpoch(), image.index(), reports, Map.of(), ""));
+    }
+
     private void sendLoads(int broker) {
         List<QuorumQuery.ReplicaLoad> rows = new ArrayList<>();
         long used = unlisted;
@@ -301,7 +365,9 @@ final class LoadedCluster {
             rows.add(new QuorumQuery.ReplicaLoad(id, bytes, rate, rate));
             used += bytes;
         }
-        QuorumQuery.DiskLoad disk = new QuorumQuery.DiskLoad(disks.get(broker), disks.get(broker) - used, false);
+        QuorumQuery.DiskLoad disk = image.disks().of(broker) == null
+                ? new QuorumQuery.DiskLoad(disks.get(broker), disks.get(broker) - used, false)
+                : severalDisks(broker, rows);
         for (int first = 0; first == 0 || first < rows.size(); first += QuorumQuery.Load.MOST_REPLICAS) {
             balancer.reported(
                     image,
