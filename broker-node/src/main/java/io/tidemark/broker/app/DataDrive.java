@@ -4,6 +4,7 @@ import io.tidemark.broker.disks.Drive;
 import io.tidemark.broker.health.RecoveryProgress;
 import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.storage.directory.BrokenMoves;
+import io.tidemark.broker.storage.directory.CopyAccounts;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.SpareFolder;
@@ -64,12 +65,12 @@ final class DataDrive implements Drive {
     private volatile Runnable onFailure = () -> {};
     private volatile boolean keepsReserve;
 
-    DataDrive(BrokerContext broker, Path path, BrokerThreads threads, SlowMachine machine) {
+    DataDrive(BrokerContext broker, Path path, BrokerThreads threads, SlowMachine machine, CopyAccounts copies) {
         this.broker = broker;
         this.path = path;
         this.threads = threads;
         this.machine = machine;
-        this.room = new DiskRoom(broker.config().log().reserveBytes());
+        this.room = new DiskRoom(broker.config().log().reserveBytes(), copies);
         this.open = new OpenDirectory(broker, path);
     }
 
@@ -129,7 +130,7 @@ final class DataDrive implements Drive {
     /** Blocking: the second step. */
     void recover(OpenDirectory use, BrokenMoves moves, RecoveryProgress progress) throws IOException {
         if (broker.config().disks().several()) {
-            room.update(use.gate.get(() -> DiskSpace.of(path)));
+            room.measure(() -> use.gate.get(() -> DiskSpace.of(path)));
         }
         use.recover(
                 moves,

@@ -13,8 +13,10 @@ import org.slf4j.LoggerFactory;
  * every few seconds instead of every few minutes. Called on one thread.
  */
 final class DiskWatch {
-    static final long LOOK_MS = 1_000;
-    /** One in so many looks begins a round of retention while the disk lacks room. */
+    static final long LOOK_MS = 100;
+    /** One in so many looks measures. While replicas are copied here all do, so that a copy notices other writers in time. */
+    private static final int MEASURE_EVERY = 10;
+    /** One in so many seconds begins a round of retention while the disk lacks room. */
     private static final int RETENTION_EVERY = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -23,6 +25,7 @@ final class DiskWatch {
     private final Path directory;
     private final DiskPressure pressure;
     private final Runnable retention;
+    private long looks;
     private int looksWhileLow;
 
     DiskWatch(DiskRoom room, Path directory, DiskPressure pressure, Runnable retention) {
@@ -33,10 +36,14 @@ final class DiskWatch {
     }
 
     void look() throws IOException {
+        boolean due = looks++ % MEASURE_EVERY == 0;
+        if (!due && !room.isBeingFilled()) {
+            return;
+        }
         boolean before = room.low();
-        room.update(DiskSpace.of(directory));
+        room.measure(() -> DiskSpace.of(directory));
         if (room.low()) {
-            if (looksWhileLow++ % RETENTION_EVERY == 0) {
+            if ((due || !before) && looksWhileLow++ % RETENTION_EVERY == 0) {
                 retention.run();
             }
             if (!before) {

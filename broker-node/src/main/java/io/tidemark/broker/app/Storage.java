@@ -4,6 +4,7 @@ import io.tidemark.broker.disks.Drive;
 import io.tidemark.broker.health.RecoveryProgress;
 import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.storage.directory.BrokenMoves;
+import io.tidemark.broker.storage.directory.CopyAccounts;
 import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.directory.LogDirectories;
 import io.tidemark.broker.storage.directory.LogDirectory;
@@ -52,8 +53,10 @@ final class Storage implements Part {
             throws IOException {
         this.broker = broker;
         this.several = broker.config().disks().several();
+        CopyAccounts copies = new CopyAccounts();
         for (Path path : broker.config().disks().directories()) {
-            drives.add(new DataDrive(broker, path, several ? threads.forDisk(drives.size()) : threads, machine));
+            drives.add(
+                    new DataDrive(broker, path, several ? threads.forDisk(drives.size()) : threads, machine, copies));
         }
         this.watch = new BrokerThreads("broker-" + broker.id() + "-disk-watch-");
         if (several) {

@@ -22,7 +22,9 @@ import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.Site;
 import io.tidemark.node.MonoClock;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +49,10 @@ import org.slf4j.LoggerFactory;
  *   3. otherwise: removes spare logs, answers orders, and begins the next move
  * </pre>
  *
- * The public methods may be called on any thread.
+ * A round looks at every move that is noted. So further moves follow each other without one, until the next round begins: a
+ * round after each move would make the drain of a disk quadratic in its logs.
+ *
+ * <p>The public methods may be called on any thread.
  */
 public final class DiskKeeper {
     /** Time between two calls of {@link #tick}. */
@@ -80,7 +85,8 @@ public final class DiskKeeper {
             BrokerDisks disks,
             DriveStates.Look look,
             Map<PartitionId, String> wanted,
-            List<DiskEvening.Pair> uneven) {}
+            List<DiskEvening.Pair> uneven,
+            boolean stuckLogs) {}
 
     final Ports ports;
     final List<? extends Drive> drives;
@@ -104,6 +110,8 @@ public final class DiskKeeper {
     private long unreportedMs;
     private long evenFromMs = Long.MIN_VALUE;
     private boolean evening;
+    /** The moves that may follow the running one. */
+    private Deque<PartitionId> due = new ArrayDeque<>();
 
     public DiskKeeper(Ports ports, DiskConfig config, List<? extends Drive> drives) {
         this.ports = ports;
@@ -193,6 +201,7 @@ public final class DiskKeeper {
     }
 
     private void round() {
+        due.clear();
         ClusterImage now = image;
         BrokerDisks disks = disks(now);
         DriveStates.Look look = states.look();
@@ -213,8 +222,15 @@ public final class DiskKeeper {
         }
         busy = true;
         Map<PartitionId, String> wanted = moves.wanted(disks);
-        Round round = new Round(now, disks, look, wanted, uneven(look, wanted));
-        Set<PartitionId> others = round.uneven.isEmpty()
+        boolean resting = isResting(look, wanted);
+        Round round = new Round(
+                now,
+                disks,
+                look,
+                wanted,
+                resting && balances() ? uneven(look) : List.of(),
+                resting && StuckLogs.mayExist(look.serving().values(), balances()));
+        Set<PartitionId> others = round.uneven.isEmpty() && !round.stuckLogs
                 ? look.serving().values().stream()
                         .flatMap(one -> one.spare().stream())
                         .map(SpareFolder::id)
@@ -239,14 +255,20 @@ public final class DiskKeeper {
                         ports.thread);
     }
 
-    private List<DiskEvening.Pair> uneven(DriveStates.Look look, Map<PartitionId, String> wanted) {
+    /** True if no log has moved for so long that the free bytes may cause the next move. */
+    private boolean isResting(DriveStates.Look look, Map<PartitionId, String> wanted) {
         long nowMs = ports.clock.now().ms();
         if (!wanted.isEmpty() || look.serving().values().stream().anyMatch(LogDirectory::switching)) {
             evenFromMs = nowMs + EVEN_AFTER_MS;
         }
-        if (nowMs < evenFromMs || !Boolean.parseBoolean(setting(DiskConfig.BALANCE, config.balances()))) {
-            return List.of();
-        }
+        return nowMs >= evenFromMs;
+    }
+
+    private boolean balances() {
+        return Boolean.parseBoolean(setting(DiskConfig.BALANCE, config.balances()));
+    }
+
+    private List<DiskEvening.Pair> uneven(DriveStates.Look look) {
         List<DiskEvening.Pair> uneven = DiskEvening.uneven(
                 look.serving().values().stream()
                         .map(one -> DriveStates.state(one, this::isCordoned))
@@ -261,6 +283,7 @@ public final class DiskKeeper {
                 round.look, round.disks, this::isCordoned, ports.clock.now().ms());
         BrokerDisks after =
                 round.disks.with(0, reports.stream().map(DiskReport::disk).toList());
+        moves.refuseUnfit(round.disks, round.wanted, seen, round.look.serving());
         Map<PartitionId, Site> sites = MoveQueue.sites(round.disks, round.wanted, seen, round.look.serving(), unsure);
         if (stopped) {
             return CompletableFuture.completedFuture(null);
@@ -306,12 +329,26 @@ public final class DiskKeeper {
             awaiting.clear();
             settled.forEach(one -> one.complete(null));
         }
-        even(round, seen);
-        // An order that waits for a moment without moves goes first.
-        if (awaiting.isEmpty()) {
-            moves.next(seen, round.look.serving(), ports.clock.now().ms())
-                    .ifPresent(id -> begin(id, round.disks.site(id), round.look));
+        if (!round.stuckLogs || !free(round, seen)) {
+            even(round, seen);
         }
+        due = moves.due(seen, ports.clock.now().ms());
+        beginNext(due, round, seen);
+    }
+
+    /** Returns true if it has ordered moves. */
+    private boolean free(Round round, Map<PartitionId, Sighting> seen) {
+        evenFromMs = ports.clock.now().ms() + EVEN_AFTER_MS;
+        Map<String, LogDirectory> serving = round.look.serving();
+        Map<PartitionId, String> stuck = StuckLogs.moves(
+                seen, serving, new Targets(round.disks, serving, seen, round.image.timestampMs()), balances());
+        stuck.keySet().removeIf(moves::isOrdered);
+        if (!stuck.isEmpty()) {
+            LOG.info("moving {} replicas that cannot grow on their disks to disks with room", stuck.size());
+            stuck.forEach(moves::order);
+            again = true;
+        }
+        return !stuck.isEmpty();
     }
 
     private void even(Round round, Map<PartitionId, Sighting> seen) {
@@ -324,7 +361,13 @@ public final class DiskKeeper {
                                     seen,
                                     replica -> replica.movable()
                                             && replica.directory()
-                                                    .equals(pair.from().id())),
+                                                    .equals(pair.from().id())
+                                            && Targets.fits(
+                                                    round.look
+                                                            .serving()
+                                                            .get(pair.to().id())
+                                                            .room(),
+                                                    replica.bytes())),
                             Sighting::bytes));
             evening = best.isPresent();
             if (evening) {
@@ -341,7 +384,25 @@ public final class DiskKeeper {
         }
     }
 
-    private void begin(PartitionId id, Site site, DriveStates.Look look) {
+    /** Returns false if no move of the queue can begin. An order that waits for a moment without moves goes first. */
+    private boolean beginNext(Deque<PartitionId> queue, Round round, Map<PartitionId, Sighting> seen) {
+        Optional<PartitionId> next = stopped || !awaiting.isEmpty()
+                ? Optional.empty()
+                : moves.next(
+                        queue, seen, round.look.serving(), ports.clock.now().ms());
+        next.ifPresent(id -> begin(
+                id,
+                round.disks.site(id),
+                round.look,
+                () -> ports.thread.execute(() -> {
+                    if (!beginNext(queue, round, seen)) {
+                        round();
+                    }
+                })));
+        return next.isPresent();
+    }
+
+    private void begin(PartitionId id, Site site, DriveStates.Look look, Runnable ended) {
         String name = ports.epoch.getAsLong() + "x" + ++attempts;
         PartitionLoop loop = ports.partitions.loopOf(id);
         loop.post(() -> {
@@ -349,7 +410,7 @@ public final class DiskKeeper {
             BrokerDisks newest = disks(ports.newest.get());
             // The replica may have left the broker and come back meanwhile, without a target.
             if (host != null && newest != null && newest.site(id).equals(site)) {
-                host.moveTo(look.serving().get(site.target()), name, this::wake);
+                host.moveTo(look.serving().get(site.target()), name, ended);
             }
         });
     }

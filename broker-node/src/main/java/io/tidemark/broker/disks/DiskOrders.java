@@ -1,17 +1,14 @@
 package io.tidemark.broker.disks;
 
-import com.google.common.collect.Maps;
 import io.tidemark.broker.storage.directory.BrokenMoves;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerDisks;
-import io.tidemark.model.metadata.DiskChoice;
 import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.Site;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -105,13 +102,8 @@ public final class DiskOrders {
 
     private CompletableFuture<Void> drain(LogDirectory source, Map<PartitionId, Sighting> seen) {
         BrokerDisks disks = disks();
-        Map<String, LogDirectory> serving = keeper.states.look().serving();
-        DiskChoice choice = new DiskChoice(disks, keeper.image().timestampMs());
-        Map<String, Long> room = new HashMap<>(Maps.transformValues(
-                serving,
-                one -> one.room().totalBytes() == 0
-                        ? Long.MAX_VALUE
-                        : one.room().freeBytes() - one.room().reserveBytes()));
+        Targets room = new Targets(
+                disks, keeper.states.look().serving(), seen, keeper.image().timestampMs());
         Map<PartitionId, String> targets = new TreeMap<>();
         seen.keySet().stream()
                 .sorted(Comparator.<PartitionId>comparingLong(
@@ -124,17 +116,12 @@ public final class DiskOrders {
                             && disks.disk(site.directory()).takesReplicas()) {
                         targets.put(id, site.directory());
                     } else if (source.id().equals(site.moving() ? site.target() : site.directory())) {
-                        String target = choice.next(
-                                        bytes,
-                                        disk -> disk.takesReplicas()
-                                                && !disk.id().equals(source.id())
-                                                && bytes < room.getOrDefault(disk.id(), 0L))
+                        String target = room.next(source.id(), bytes)
                                 .orElseThrow(
                                         () -> new DiskRefusal(
                                                 "the other directories that are online and not cordoned have no room for the replicas of "
                                                         + source.path()
                                                         + "; nothing was moved. Make room, or use 'disk uncordon' or 'disk online'"));
-                        room.merge(target, -bytes, Long::sum);
                         targets.put(id, target);
                     }
                 });

@@ -1,17 +1,20 @@
 package io.tidemark.broker.disks;
 
-import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.Site;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +41,10 @@ final class MoveQueue {
         Wish wish = new Wish(directory, earlier == null ? new CompletableFuture<>() : earlier.noted);
         wishes.put(id, wish);
         return wish.noted;
+    }
+
+    boolean isOrdered(PartitionId id) {
+        return wishes.containsKey(id);
     }
 
     /** Returns the directory that each replica is to go to, or to stay in. */
@@ -112,33 +119,65 @@ final class MoveQueue {
         }
     }
 
-    /** Returns the replica whose copy begins now. One runs at a time, and one that fails lets the others pass. */
-    Optional<PartitionId> next(Map<PartitionId, Sighting> seen, Map<String, LogDirectory> serving, long nowMs) {
-        if (seen.values().stream().anyMatch(replica -> !replica.target().isEmpty())) {
-            return Optional.empty();
+    /** Refuses the orders whose replicas do not fit into their targets. */
+    void refuseUnfit(
+            BrokerDisks disks,
+            Map<PartitionId, String> wanted,
+            Map<PartitionId, Sighting> seen,
+            Map<String, LogDirectory> serving) {
+        for (PartitionId id : List.copyOf(wishes.keySet())) {
+            String directory = wishes.get(id).directory;
+            Sighting replica = seen.get(id);
+            LogDirectory target = serving.get(directory);
+            if (replica != null
+                    && target != null
+                    && directory.equals(wanted.get(id))
+                    && !disks.site(id).names(directory)
+                    && !Targets.fits(target.room(), replica.bytes())) {
+                LOG.warn("the move of {} is refused: {}", id, lacksRoom(target, replica));
+                wanted.put(id, noted.getOrDefault(id, replica.directory()));
+                wishes.remove(id)
+                        .noted
+                        .completeExceptionally(new DiskRefusal(Errors.KAFKA_STORAGE_ERROR, lacksRoom(target, replica)));
+            }
         }
-        Optional<PartitionId> next = noted.keySet().stream()
-                .filter(id -> seen.containsKey(id)
-                        && seen.get(id).movable()
-                        && !wishes.containsKey(id)
-                        && triedMs.getOrDefault(id, Long.MIN_VALUE) <= nowMs - RETRY_MS
-                        && serving.get(noted.get(id)).isFreeFor(id))
-                .min(Comparator.comparing(id -> triedMs.getOrDefault(id, Long.MIN_VALUE)));
-        next.ifPresent(id -> triedMs.put(id, nowMs));
-        return next.filter(id -> fitsOrIsDropped(id, seen.get(id), serving.get(noted.get(id))));
     }
 
-    private boolean fitsOrIsDropped(PartitionId id, Sighting replica, LogDirectory target) {
-        DiskRoom room = target.room();
-        if (room.totalBytes() == 0 || replica.bytes() < room.freeBytes() - room.reserveBytes()) {
-            return true;
+    private static String lacksRoom(LogDirectory target, Sighting replica) {
+        return target.path() + " has no room for " + Quantities.bytes(replica.bytes())
+                + " besides its reserve; make room there, or choose another directory";
+    }
+
+    /**
+     * Returns the replicas whose copies may begin, one after the other; none while one runs. A move that has failed lets the
+     * others pass.
+     */
+    Deque<PartitionId> due(Map<PartitionId, Sighting> seen, long nowMs) {
+        if (seen.values().stream().anyMatch(replica -> !replica.target().isEmpty())) {
+            return new ArrayDeque<>();
         }
-        LOG.warn(
-                "the move of {} is cancelled: {} has no room for its {} bytes besides its reserve",
-                id,
-                target.path(),
-                replica.bytes());
-        order(id, replica.directory());
-        return false;
+        return noted.keySet().stream()
+                .filter(id -> seen.containsKey(id)
+                        && seen.get(id).movable()
+                        && triedMs.getOrDefault(id, Long.MIN_VALUE) <= nowMs - RETRY_MS)
+                .sorted(Comparator.comparing(id -> triedMs.getOrDefault(id, Long.MIN_VALUE)))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+    }
+
+    /** Takes the replica from {@code due} whose copy begins now, and drops the moves before it that lack room. */
+    Optional<PartitionId> next(
+            Deque<PartitionId> due, Map<PartitionId, Sighting> seen, Map<String, LogDirectory> serving, long nowMs) {
+        for (PartitionId id = due.poll(); id != null; id = due.poll()) {
+            LogDirectory target = serving.get(noted.get(id));
+            if (!isOrdered(id) && target.isFreeFor(id)) {
+                triedMs.put(id, nowMs);
+                if (Targets.fits(target.room(), seen.get(id).bytes())) {
+                    return Optional.of(id);
+                }
+                LOG.warn("the move of {} is cancelled: {}", id, lacksRoom(target, seen.get(id)));
+                order(id, seen.get(id).directory());
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.HiddenName;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reports a disk that has less than its reserve free, and which topics take most of it (G2.7). */
 public final class DiskPressure implements MetricSource {
@@ -54,8 +56,33 @@ public final class DiskPressure implements MetricSource {
         this.partitions = partitions;
     }
 
-    /** One line for each disk that is nearly full. */
+    /** One line for each disk that is nearly full, and one for each disk on which replicas wait for room. */
     List<String> warnings() {
+        return Stream.concat(
+                        nearlyFull(),
+                        partitions.directories().serving().stream().flatMap(this::waitingCopies))
+                .toList();
+    }
+
+    private Stream<String> waitingCopies(LogDirectory directory) {
+        ClusterImage known = image.get();
+        List<Map.Entry<PartitionId, Long>> waiting = directory.room().waiting().entrySet().stream()
+                .filter(one -> known.partition(one.getKey()) != null)
+                .toList();
+        return waiting.stream()
+                .limit(1)
+                .map(first -> known(known.anyTopic(first.getKey().topicId()).name(), known)
+                        + "-" + first.getKey().partition()
+                        + (waiting.size() == 1 ? " waits" : " and " + (waiting.size() - 1) + " more replicas wait")
+                        + " for room to copy "
+                        + size(waiting.stream().mapToLong(Map.Entry::getValue).sum()) + ": "
+                        + directory.path() + " has " + size(directory.room().freeBytes())
+                        + " free, and a copy leaves its reserve of "
+                        + size(directory.room().reserveBytes())
+                        + " alone. Make room there, lower the topic's retention, or reassign the partition");
+    }
+
+    private Stream<String> nearlyFull() {
         return partitions.directories().serving().stream()
                 .flatMap(one -> warning(one.path(), one.room())
                         .or(() -> one == partitions.directories().only()
@@ -64,8 +91,7 @@ public final class DiskPressure implements MetricSource {
                                         one.path(),
                                         one.room().totalBytes(),
                                         one.room().freeBytes()))
-                        .stream())
-                .toList();
+                        .stream());
     }
 
     /** A warning if clients' records are refused. Waits for the partition loops, so it must not be called on one. */

@@ -15,12 +15,14 @@ import java.nio.ByteBuffer;
 public final class FollowingPartition {
     private final OpenPartition partition;
     private final LogWriter writer;
+    private final CatchUpRoom room;
     /** Records of the fetch answer in progress, null if there is none. */
     private ByteBuffer records;
 
     FollowingPartition(OpenPartition partition, LogWriter writer) {
         this.partition = partition;
         this.writer = writer;
+        this.room = new CatchUpRoom(partition);
     }
 
     public PartitionId id() {
@@ -39,7 +41,7 @@ public final class FollowingPartition {
 
     /** The position of the next fetch; null if this partition must not fetch now. */
     public FetchPosition position() {
-        return idle()
+        return idle() || room.waits()
                 ? null
                 : partition.replica().fetchPosition(partition.loop().now());
     }
@@ -48,7 +50,9 @@ public final class FollowingPartition {
     public long deadlineMs() {
         return idle()
                 ? Long.MAX_VALUE
-                : partition.replica().fetchDeadlineMs(partition.loop().now());
+                : room.waits()
+                        ? room.nextCheckMs()
+                        : partition.replica().fetchDeadlineMs(partition.loop().now());
     }
 
     /** True if the partition has no position only because its last records are being synced. */
@@ -77,8 +81,13 @@ public final class FollowingPartition {
                 : null;
     }
 
-    /** Receives an answer of the leader. {@code release} is called when its records are written or not needed. */
-    public void fetched(ReplicaEvent.FetchAnswered answer, ByteBuffer answered, Runnable release) {
+    /**
+     * Receives an answer of the leader. {@code release} is called when its records are written or not needed.
+     *
+     * @param backlog the bytes of the leader's log that follow the answer; 0 if unknown
+     */
+    public void fetched(ReplicaEvent.FetchAnswered answer, ByteBuffer answered, long backlog, Runnable release) {
+        int bytes = answered.remaining();
         partition.work().add(new Work() {
             @Override
             public boolean afterWrite() {
@@ -88,14 +97,14 @@ public final class FollowingPartition {
             @Override
             public ReplicaEvent run() {
                 records = answered;
-                return answer;
+                return room.admits(answer, bytes, backlog) ? answer : answer.withoutRecords();
             }
 
             @Override
             public void end() {
                 records = null;
                 if (writer.hasStaged() && !partition.work().stopped()) {
-                    writer.releaseOnceWritten(release);
+                    writer.releaseOnceWritten(room.counting(bytes, release));
                 } else {
                     release.run();
                 }
@@ -127,6 +136,11 @@ public final class FollowingPartition {
                 moved();
             }
         });
+    }
+
+    /** Called when the fetcher has dropped this partition. */
+    public void stopped() {
+        room.release();
     }
 
     /** Tells the fetcher that the partition may fetch from another position, or may fetch again. */

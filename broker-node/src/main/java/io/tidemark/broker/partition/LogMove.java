@@ -6,6 +6,7 @@ import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogTransfer;
+import io.tidemark.broker.storage.directory.RoomPromise;
 import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.broker.storage.log.CopySourceException;
 import io.tidemark.broker.storage.log.LogCopy;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
  *
  * <pre>
  *   COPYING --little is left--&gt; PAUSED --the copy is durable--&gt; RENAMING --&gt; ENDED, in the target
- *   COPYING, PAUSED --cancelled, truncated, failed--&gt; ENDED, in the source
+ *   COPYING, PAUSED --cancelled, truncated, failed, no room--&gt; ENDED, in the source
  *   RENAMING --a directory fails--&gt; the partition ends, and its log waits for that directory
  * </pre>
  */
@@ -46,6 +47,7 @@ public final class LogMove {
     private final LogDirectory source;
     private final LogDirectory target;
     private final ReplicationQuota quota;
+    private final RoomPromise room;
     private final Runnable ended;
     private final Set<LogDirectory> stranded = new HashSet<>();
 
@@ -68,6 +70,7 @@ public final class LogMove {
         this.source = partition.directory();
         this.target = target;
         this.quota = loop.ports().quotas().disks();
+        this.room = new RoomPromise(target.room());
         this.ended = ended;
     }
 
@@ -126,9 +129,9 @@ public final class LogMove {
         if (work.stopped()
                 || source.failed()
                 || target.failed()
-                || target.room().low()
                 || !damage.gaps().isEmpty()
-                || transfer != null && copy().outdated()) {
+                || transfer != null && copy().outdated()
+                || !hasEnded() && !room.hold(transfer == null ? partition.log().sizeInBytes() : copy().leftBytes())) {
             cancel();
         } else if (!hasEnded()) {
             task.run();
@@ -196,6 +199,7 @@ public final class LogMove {
         long before = copy().bytes();
         on(target, step, problem -> {
             quota.moved(copy().bytes() - before, loop.now().ms());
+            room.wrote(copy().bytes() - before);
             copied(problem, then);
         });
     }
@@ -254,6 +258,7 @@ public final class LogMove {
         boolean held = phase != Phase.COPYING;
         phase = Phase.ENDED;
         partition.moving = false;
+        room.release();
         if (held) {
             work.release();
         }

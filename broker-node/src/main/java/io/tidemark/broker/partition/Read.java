@@ -166,6 +166,9 @@ final class Read extends Work {
             sink.settled();
         }
         tellCompaction();
+        if (fetch instanceof Fetch.OfFollower && allowed.mayWait()) {
+            sink.backlog(partition.log().bytesBehind(read.slice()));
+        }
         if (aborted.isEmpty()) {
             sink.read(read.slice(), more, highWatermark(allowed), stable, allowed.logStart());
         } else {

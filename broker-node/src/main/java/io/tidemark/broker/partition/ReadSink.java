@@ -6,7 +6,7 @@ import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 
-/** Receives the result of one read: exactly one call besides {@link #settled} and {@link #compacted}, on the partition loop. */
+/** Receives the result of one read: exactly one call besides {@link #settled}, {@link #compacted} and {@link #backlog}, on the partition loop. */
 public interface ReadSink {
     /** Called before the records are passed if waiting for later appends would add nothing to them. */
     default void settled() {}
@@ -23,6 +23,9 @@ public interface ReadSink {
 
     /** Called before {@link #read} if another replica reads a compacted log. */
     default void compacted(CompactedTo told) {}
+
+    /** Called before {@link #read} if a follower outside the ISR gets records, with the bytes of the log that follow them. */
+    default void backlog(long bytes) {}
 
     /**
      * @param slice whole batches, which the receiver must release; null if there is nothing to read now

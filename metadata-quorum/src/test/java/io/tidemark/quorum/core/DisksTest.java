@@ -212,10 +212,10 @@ class DisksTest {
         c.createTopic("u", Collections.nCopies(9_000, List.of(1, 2)), Map.of("min.insync.replicas", "2"));
         for (String disks : List.of("a- b c", "a b c")) {
             QuorumCommand.ReportDisks command = command(disks, null);
-            for (int part = 1; part <= 4; part++) {
+            for (int part = 1; part <= 5; part++) {
                 Decision decision = DiskChanges.decide(c.image, command, c.context(), new EntryBound(1_000, 1 << 20));
                 c.fold(new MetadataEntry(c.image.tip(), 0, decision.cause(), decision.records(), decision.reply()));
-                assertThat(decision.reply() instanceof QuorumReply.Done).isEqualTo(part == 4);
+                assertThat(decision.reply() instanceof QuorumReply.Done).isEqualTo(part == 5);
             }
         }
         assertThat(c.image.topic("u").partitions())

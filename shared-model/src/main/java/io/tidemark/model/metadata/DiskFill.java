@@ -25,7 +25,7 @@ public final class DiskFill {
         return Math.min(MOST_AUTOMATIC_RESERVE, capacity / 50);
     }
 
-    /** Returns what copies of replicas leave free: the reserve, and a margin for indexes and other writers. */
+    /** Returns what copies of replicas leave free: the reserve, and a margin for indexes and other writers (D13). */
     public static long keptFromCopies(long capacity, long reserve) {
         return Math.min(capacity, reserve) + Math.max(reserve / 10, Math.min(MOST_MARGIN, capacity / 100));
     }

@@ -287,7 +287,10 @@ public sealed interface QuorumCommand {
     /** The moves of the balancer that have the same cause (R7.111). */
     record MoveReplicas(List<ReplicaMove> moves, String why) implements QuorumCommand, Duty {}
 
-    /** @param reason NONE cancels the move, and LEADERS only exchanges the places of two replicas */
+    /**
+     * @param reason NONE cancels the move, and LEADERS only exchanges the places of two replicas
+     * @param directory the id of the target's directory that has room for the new replica; "" for any
+     */
     record ReplicaMove(PartitionId id, int partitionEpoch, int from, int to, MoveReason reason, String directory) {
         /** Leaves the directory of the new replica to the controller. */
         public ReplicaMove(PartitionId id, int partitionEpoch, int from, int to, MoveReason reason) {

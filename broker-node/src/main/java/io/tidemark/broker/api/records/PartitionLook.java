@@ -7,6 +7,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.ReadSink;
 import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.traffic.BacklogField;
 import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
@@ -44,6 +45,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
 
     /** See {@link ReadSink#compacted}; null if that was not called. Set before there is an outcome. */
     private CompactedTo compacted;
+    /** See {@link ReadSink#backlog}; 0 if that was not called. Set before there is an outcome. */
+    private long backlog;
 
     /**
      * @param loop the loop of the partition
@@ -132,6 +135,11 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     }
 
     @Override
+    public void backlog(long bytes) {
+        backlog = fetch.request().version() >= CompactionFields.FIRST_VERSION ? bytes : 0;
+    }
+
+    @Override
     public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
         readCommitted(slice, more, highWatermark, stableOffset, logStart, List.of());
     }
@@ -151,6 +159,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         row.setLastStableOffset(stableOffset);
         if (compacted != null) {
             CompactionFields.add(row, compacted);
+        }
+        if (backlog > 0) {
+            BacklogField.add(row, backlog);
         }
         for (int i = 0; i < aborted.size(); i++) {
             row.abortedTransactions()

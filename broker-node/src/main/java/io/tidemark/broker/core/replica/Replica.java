@@ -383,6 +383,11 @@ public final class Replica {
         return isTargetOfMove() && !following.hasReachedLeader();
     }
 
+    /** True while a reassignment adds this replica. */
+    public boolean isBeingAdded() {
+        return state != null && state.adding().contains(settings.self());
+    }
+
     /** True while the balancer moves the partition to this replica, and that is outside the ISR. */
     public boolean isTargetOfMove() {
         return fetchMayWait() && state.isMovingTo(settings.self());

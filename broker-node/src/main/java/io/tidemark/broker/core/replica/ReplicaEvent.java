@@ -80,6 +80,12 @@ public sealed interface ReplicaEvent {
             List<FetchedBatch> batches,
             CompactedTo compacted)
             implements ReplicaEvent {
+        /** Returns the answer that the leader would have given if it had had no records to send. */
+        public FetchAnswered withoutRecords() {
+            return new FetchAnswered(
+                    leaderEpoch, offset, error, diverging, highWatermark, logStart, List.of(), compacted);
+        }
+
         /** Creates the answer of a log that was never compacted. */
         public FetchAnswered(
                 int leaderEpoch,

@@ -70,6 +70,7 @@ public final class FollowerFetchers implements LoopFetchers {
 
     @Override
     public void stop(FollowingPartition partition) {
+        partition.stopped();
         LeaderFetch fetch = following.remove(partition);
         if (fetch != null && fetch.remove(partition)) {
             leaders.remove(fetch.leader());

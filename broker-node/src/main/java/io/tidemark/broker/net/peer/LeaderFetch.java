@@ -6,6 +6,7 @@ import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Slices;
+import io.tidemark.broker.partition.traffic.BacklogField;
 import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
@@ -418,6 +419,7 @@ final class LeaderFetch {
                         batches,
                         CompactionFields.compactedTo(row)),
                 records,
+                BacklogField.bytes(row),
                 response::releaseFrame);
     }
 

@@ -79,7 +79,11 @@ public final class FileSlice {
         return new BatchScanner(file, position, end(), BatchHeader.SIZE, false);
     }
 
-    private long end() {
+    Segment segment() {
+        return segment;
+    }
+
+    long end() {
         long end = position + length;
         for (Hole hole : holes) {
             end += hole.end() - hole.start();

@@ -269,6 +269,11 @@ public final class SegmentLog {
                 settings.disk().hotBytes());
     }
 
+    /** Returns the bytes of this log that follow a slice which was just read. */
+    public long bytesBehind(FileSlice slice) {
+        return segments.bytesBehind(slice.segment(), (int) slice.end());
+    }
+
     /** Returns a task that checks whether the batch at {@code offset} is whole. Run it on a thread that may block. */
     public BatchCheck check(long offset) {
         return reader.check(offset, tail.end());

@@ -74,6 +74,7 @@ final class LoadedCluster {
     long movedBytes;
     int moves;
 
+    private final Set<Integer> withDisks = new HashSet<>();
     private final Map<PartitionId, Long> copied = new HashMap<>();
 
     LoadedCluster(long seed) {
@@ -158,6 +159,7 @@ final class LoadedCluster {
     /** Adds a broker whose directories have these sizes. Their ids are like 2a, 2b. */
     int addWithDisks(long... capacities) {
         int id = disks.size() + 1;
+        withDisks.add(id);
         disks.put(id, LongStream.of(capacities).sum());
         List<DiskReport> reports = new ArrayList<>();
         for (long capacity : capacities) {
@@ -365,7 +367,7 @@ final class LoadedCluster {
             rows.add(new QuorumQuery.ReplicaLoad(id, bytes, rate, rate));
             used += bytes;
         }
-        QuorumQuery.DiskLoad disk = image.disks().of(broker) == null
+        QuorumQuery.DiskLoad disk = !withDisks.contains(broker)
                 ? new QuorumQuery.DiskLoad(disks.get(broker), disks.get(broker) - used, false)
                 : severalDisks(broker, rows);
         for (int first = 0; first == 0 || first < rows.size(); first += QuorumQuery.Load.MOST_REPLICAS) {

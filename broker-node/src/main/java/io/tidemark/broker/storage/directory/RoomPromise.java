@@ -1,0 +1,49 @@
+package io.tidemark.broker.storage.directory;
+
+/** Holds the room that one copy of a replica still needs on a disk, so that no other copy plans with it (D13). Not thread-safe. */
+public final class RoomPromise {
+    private final DiskRoom room;
+    private final CopyAccounts.Account account;
+    private long bytes;
+
+    public RoomPromise(DiskRoom room) {
+        this.room = room;
+        this.account = room.account();
+    }
+
+    public DiskRoom room() {
+        return room;
+    }
+
+    /** Changes the promise to that many bytes. Returns false, and holds nothing, if they would reach the reserve. */
+    public boolean hold(long needed) {
+        synchronized (account) {
+            // A copy that runs may use a part of the margin, or its own index could stop it.
+            long slack = bytes > 0 ? room.marginBytes() / 2 : 0;
+            release();
+            if (needed - slack > room.roomForCopies()) {
+                return false;
+            }
+            bytes = needed;
+            account.promised += needed;
+            return true;
+        }
+    }
+
+    /** Call this after each write: its bytes count as used until the disk is measured again. */
+    public void wrote(long written) {
+        synchronized (account) {
+            long kept = Math.min(bytes, written);
+            bytes -= kept;
+            account.promised -= kept;
+            account.written += written;
+        }
+    }
+
+    public void release() {
+        synchronized (account) {
+            account.promised -= bytes;
+            bytes = 0;
+        }
+    }
+}
