@@ -41,6 +41,8 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** D9 on one loop: a move beside a fast producer, and away from a disk that hangs. */
 @Tag("core")
@@ -132,6 +134,29 @@ class LogMoveTest {
         assertThat(host.directory()).isSameAs(target);
         assertThat(host.log().logEndOffset()).isEqualTo(1_000L * answers.size());
         assertThat(host.sizeInBytes()).isGreaterThan(1_100_000);
+    }
+
+    /** D13. The target has room at first; then the log grows, or other files do. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void moveEndsWhenItsRestNoLongerFits(boolean logGrows) throws IOException {
+        write(3_000_000);
+        target.room().update(100_000_000, 5_000_000);
+        loop.ports().quotas().disks().rate(1_000_000);
+        host.moveTo(target, "1", () -> {});
+        turns(20);
+        assertThat(host.move().copy().bytes()).isPositive();
+
+        if (logGrows) {
+            write(2_000_000);
+        } else {
+            target.room().update(100_000_000, 1_000_000);
+        }
+        turns(8_000);
+
+        assertThat(host.move()).isNull();
+        assertThat(host.directory()).isSameAs(source);
+        assertThat(SpareFolder.list(disk, target.path())).isEmpty();
     }
 
     /** D8 needs the target for the new replica, and the read may never return. */

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Runs the real balancer on invented loads and a fast clock, and plays an operator who retires brokers and deletes, restores
- * and purges topics. In the end it restores all topics, so that their records are checked.
+ * Runs the real balancer on a fast clock, with invented loads unless the disks fill up. Plays an operator who retires brokers
+ * and deletes, restores and purges topics. In the end it restores all topics, so that their records are checked.
  */
 final class Caretaker {
     private static final int NODE = 298;
@@ -91,7 +91,9 @@ final class Caretaker {
         }
         for (BrokerState broker : new TreeMap<>(image.brokers()).values()) {
             Process process = sim.machine(broker.id()).process();
-            if (process != null) {
+            if (process != null && sim.fillsDisks()) {
+                reportTruly(image, process, now);
+            } else if (process != null) {
                 List<QuorumQuery.ReplicaLoad> replicas = process.hosts().stream()
                         .map(host -> new QuorumQuery.ReplicaLoad(
                                 host.id(),
@@ -113,6 +115,25 @@ final class Caretaker {
             }
         }
         balancer.due(image, now, new WallTime(sim.wallMs())).forEach(quorum::submit);
+    }
+
+    private void reportTruly(ClusterImage image, Process process, MonoTime now) {
+        if (process.listening()) {
+            List<QuorumQuery.ReplicaLoad> replicas = process.hosts().stream()
+                    .map(host -> new QuorumQuery.ReplicaLoad(host.id(), host.sizeInBytes(), 0, 0))
+                    .toList();
+            balancer.reported(
+                    image,
+                    new QuorumQuery.Load(
+                            process.id(),
+                            process.brokerEpoch(),
+                            process.drives().directories.load(),
+                            0,
+                            0,
+                            replicas.size(),
+                            replicas),
+                    now);
+        }
     }
 
     /** The simulated disks are tiny, so only the replicas that count as empty can be rebuilt on them. */

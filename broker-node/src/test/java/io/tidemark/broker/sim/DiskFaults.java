@@ -28,6 +28,10 @@ record DiskFaults(Simulation sim, Chance chance, boolean slowToMend) {
                 volume.diesAfter = 0;
                 volume.beforeArrival = null;
                 volume.ballast = 0;
+                if (volume.fill != null) {
+                    // The operator enlarges the disk, so that all that waits for room can end.
+                    volume.fill.capacity = 64 * SimDrive.CAPACITY;
+                }
                 mend(machine, volume, false);
             }
         }
@@ -36,7 +40,9 @@ record DiskFaults(Simulation sim, Chance chance, boolean slowToMend) {
 
     private void act(Machine machine, Volume volume) {
         int draw = chance.between(0, 39);
-        if (draw < 16) {
+        if (volume.fill != null && (draw < 5 || draw == 30)) {
+            volume.fill.leave(draw < 2 ? volume.fill.capacity : chance.between(0, 3 * (int) volume.fill.reserve));
+        } else if (draw < 16) {
             move(machine, volume);
         } else if (draw < 30) {
             if (!slowToMend || draw < 19) {

@@ -105,6 +105,20 @@ class ManySeedsTest {
                         "between the renames");
     }
 
+    /** D13, D14. */
+    @Test
+    void copiesTakeNoDiskPastItsReserve() {
+        Set<String> seen = new TreeSet<>();
+        for (long seed = Mix.FILLING_FROM; seed < Mix.FILLING_FROM + SEEDS_A_BLOCK / 2; seed++) {
+            Simulation simulation = errors.watch(seed);
+            assertThat(simulation.run(0).breach())
+                    .as("scripts/dev/sim.sh --seed %d", seed)
+                    .isNull();
+            seen.addAll(simulation.checks().care.seen);
+        }
+        assertThat(seen).contains("a disk lacks its reserve", "a copy waits for room", "ReportDisks arrived");
+    }
+
     /** R7.84 to R7.88, R7.110 to R7.113. */
     @Test
     void balancerAndUndoLoseNothing() {

@@ -21,6 +21,9 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
     /** From this seed on, brokers also have several disks, which {@link DiskFaults} treats badly. */
     static final long DISKS_FROM = 10_000_000_000L;
 
+    /** From this seed on, these disks are small and of unequal size, and fill up ({@link Fill}). */
+    static final long FILLING_FROM = 11_000_000_000L;
+
     /** Returns null for the seeds below {@link #FIRST_SEED}. */
     static Mix of(long seed) {
         if (seed < FIRST_SEED) {

@@ -31,7 +31,7 @@ final class SimDrive implements Drive {
     private final Simulation sim;
     private final Process process;
     private final Runnable onFailure;
-    private final DiskRoom room = new DiskRoom(0);
+    private final DiskRoom room;
     private final LogDirectory.Workers workers;
     private LogDirectory directory;
     private String problem = "";
@@ -41,6 +41,7 @@ final class SimDrive implements Drive {
         this.sim = sim;
         this.process = process;
         this.volume = volume;
+        this.room = new DiskRoom(volume.fill == null ? 0 : volume.fill.reserve);
         this.onFailure = onFailure;
         Executor blocking = hanging(process.pool(sim.profile().slowestSyncMicros()));
         this.workers = new LogDirectory.Workers(blocking, blocking, blocking, hanging(process.pool(2_000)));
@@ -127,6 +128,10 @@ final class SimDrive implements Drive {
     }
 
     void measure() {
+        if (volume.fill != null) {
+            measureFill();
+            return;
+        }
         room.update(
                 CAPACITY,
                 CAPACITY
@@ -135,6 +140,19 @@ final class SimDrive implements Drive {
                                 .filter(host -> host.directory() == directory)
                                 .mapToLong(PartitionHost::sizeInBytes)
                                 .sum());
+    }
+
+    private void measureFill() {
+        // The measurement of a disk that hangs would hang too.
+        if (!volume.hangs || room.totalBytes() == 0) {
+            room.update(volume.fill.capacity, volume.fill.measure());
+        }
+        if (room.low()) {
+            sim.checks().care.seen.add("a disk lacks its reserve");
+        }
+        if (!room.waiting().isEmpty()) {
+            sim.checks().care.seen.add("a copy waits for room");
+        }
     }
 
     @Override

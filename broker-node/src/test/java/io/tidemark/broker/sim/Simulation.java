@@ -236,6 +236,10 @@ final class Simulation {
         return mix != null && mix.snapshots();
     }
 
+    boolean fillsDisks() {
+        return seed >= Mix.FILLING_FROM;
+    }
+
     boolean hasDisks() {
         return seed >= Mix.DISKS_FROM;
     }

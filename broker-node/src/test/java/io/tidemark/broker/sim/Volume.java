@@ -12,6 +12,9 @@ import java.util.Random;
 /** One disk of a machine. It can die, hang, come back without what was unsynced, or be replaced. */
 final class Volume implements SimDisk.Faults {
     final Path root;
+    /** Null unless the disks of this seed fill up. */
+    final Fill fill;
+
     SimDisk disk;
     MemoryOffsetIndex index = new MemoryOffsetIndex();
     /** Null while it is not formatted. */
@@ -37,6 +40,7 @@ final class Volume implements SimDisk.Faults {
         this.machine = machine;
         this.root = root;
         this.random = random;
+        this.fill = machine.sim().fillsDisks() ? new Fill(machine, this, random) : null;
         blank();
         format();
     }
@@ -100,6 +104,9 @@ final class Volume implements SimDisk.Faults {
         }
         machine.trouble().before(operation, path, bytes);
         beforeDirectory(path);
+        if (fill != null && operation == SimDisk.Operation.WRITE) {
+            fill.beforeWrite(path, bytes);
+        }
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.tidemark.broker.storage.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.node.DiskSpace;
+import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +36,42 @@ class DiskRoomTest {
         assertThat(room.low()).isTrue();
         room.update(10_000, 1_100);
         assertThat(room.low()).isFalse();
+    }
+
+    /** Of 10,000 free bytes, the reserve and the margin keep 1,100. */
+    @Test
+    void copiesToOneFileSystemShareItsRoom() throws IOException {
+        CopyAccounts accounts = new CopyAccounts();
+        DiskRoom first = new DiskRoom(1_000, accounts);
+        DiskRoom second = new DiskRoom(1_000, accounts);
+        DiskRoom apart = new DiskRoom(1_000, accounts);
+        first.measure(() -> new DiskSpace(10_000, 10_000, "a"));
+        second.measure(() -> new DiskSpace(10_000, 10_000, "a"));
+        apart.measure(() -> new DiskSpace(10_000, 10_000, "b"));
+        RoomPromise running = new RoomPromise(first);
+
+        assertThat(running.hold(5_000)).isTrue();
+        running.wrote(2_000);
+
+        assertThat(new RoomPromise(second).hold(3_901)).isFalse();
+        assertThat(apart.roomForCopies()).isEqualTo(8_900);
+        running.release();
+        assertThat(second.roomForCopies()).isEqualTo(6_900);
+    }
+
+    @Test
+    void bytesThatAreCopiedDuringAMeasurementKeepCounting() throws IOException {
+        DiskRoom room = new DiskRoom(1_000);
+        room.update(10_000, 10_000);
+        RoomPromise running = new RoomPromise(room);
+        running.wrote(1_000);
+
+        room.measure(() -> {
+            running.wrote(500);
+            return new DiskSpace(10_000, 9_000);
+        });
+
+        assertThat(room.roomForCopies()).isEqualTo(7_400);
     }
 
     @Test
