@@ -66,7 +66,7 @@ final class CatchUpRoom {
         if (promise.hold(wanted)
                 || !whole
                         && batches.get(batches.size() - 1).lastOffset() + 1 >= answer.highWatermark()
-                        && bytes <= room.spareBytes()) {
+                        && promise.holdIntoReserve(bytes)) {
             stopWaiting();
             return true;
         }
@@ -85,10 +85,10 @@ final class CatchUpRoom {
         return false;
     }
 
-    /** Returns the task that counts the bytes of an admitted answer, and then runs {@code written}. */
+    /** Returns the task that counts the bytes of the last answer, unless they were dropped, and then runs {@code written}. */
     Runnable counting(int bytes, Runnable written) {
         RoomPromise charged = promise;
-        return charged == null
+        return charged == null || needed > 0
                 ? written
                 : () -> {
                     charged.wrote(bytes);

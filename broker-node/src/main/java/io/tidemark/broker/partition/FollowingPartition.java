@@ -103,10 +103,11 @@ public final class FollowingPartition {
             @Override
             public void end() {
                 records = null;
+                Runnable written = room.counting(bytes, release);
                 if (writer.hasStaged() && !partition.work().stopped()) {
-                    writer.releaseOnceWritten(room.counting(bytes, release));
+                    writer.releaseOnceWritten(written);
                 } else {
-                    release.run();
+                    written.run();
                 }
                 moved();
             }

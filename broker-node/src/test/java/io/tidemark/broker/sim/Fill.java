@@ -84,8 +84,8 @@ final class Fill {
                     .checks()
                     .breached(new Violation(
                             "D13",
-                            "broker " + machine.id() + " copies " + bytes + " bytes to " + path + ", which leaves "
-                                    + free + " free of a reserve of " + reserve));
+                            "broker " + machine.id() + " copies " + bytes + " bytes to " + volume.root
+                                    + ", which leaves " + free + " free of a reserve of " + reserve));
         }
     }
 

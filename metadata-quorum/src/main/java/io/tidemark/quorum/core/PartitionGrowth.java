@@ -34,7 +34,7 @@ final class PartitionGrowth {
     private PartitionGrowth(ClusterImage image, DecideContext context) {
         this.image = image;
         this.settings = context.settings();
-        this.placement = ReplicaPlacement.over(image, context.full().crowded(), new Seeded(context.random()));
+        this.placement = ReplicaPlacement.over(image, context.full(), new Seeded(context.random()));
     }
 
     static Decision decide(ClusterImage image, CreatePartitions command, DecideContext context) {

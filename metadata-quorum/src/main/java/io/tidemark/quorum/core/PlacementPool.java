@@ -23,6 +23,9 @@ final class PlacementPool {
 
         final boolean fenced;
         final boolean retiring;
+        /** True if it has no directory with its reserve. */
+        boolean refusesRecords;
+
         int replicas;
         int leaders;
         int topicLeaders;
@@ -37,7 +40,7 @@ final class PlacementPool {
 
         /** The lower, the more likely a replica stays there and works. */
         private int unfitness() {
-            return (fenced ? 2 : 0) + (retiring ? 1 : 0);
+            return (fenced ? 2 : 0) + (retiring || refusesRecords ? 1 : 0);
         }
     }
 
@@ -147,7 +150,7 @@ final class PlacementPool {
         return chosen;
     }
 
-    /** Returns the other brokers of the racks with the fewest chosen ones; fenced or retiring ones only if need be. */
+    /** Returns the other brokers of the racks with the fewest chosen ones; unfit ones only if need be. */
     private List<Broker> fittest(List<Broker> chosen) {
         List<Broker> fittest = new ArrayList<>(brokers.size());
         int least = Integer.MAX_VALUE;

@@ -8,11 +8,11 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.quorum.core.PlacementPool.Broker;
+import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -32,7 +32,7 @@ final class ReplicaPlacement {
 
     private int left;
 
-    private ReplicaPlacement(ClusterImage image, Set<Integer> full, Seeded chance) {
+    private ReplicaPlacement(ClusterImage image, FullDisks full, Seeded chance) {
         Map<String, Integer> racks = new HashMap<>();
         for (BrokerState state : new TreeMap<>(image.brokers()).values()) {
             if (image.disks().isCordoned(state.id())) {
@@ -45,6 +45,7 @@ final class ReplicaPlacement {
                         state.fenced(),
                         image.retiring().contains(state.id()));
                 BrokerShares.Share share = image.shares().of(state.id());
+                broker.refusesRecords = full.refusing().contains(state.id());
                 broker.replicas = share.replicas();
                 broker.leaders = share.leaders();
                 usable.put(state.id(), broker);
@@ -53,15 +54,15 @@ final class ReplicaPlacement {
         boolean avoidsGaps = avoidsGaps(image);
         this.all = new PlacementPool(those(broker -> true), avoidsGaps, chance);
         this.staying = new PlacementPool(those(broker -> !broker.retiring), avoidsGaps, chance);
-        this.roomy =
-                new PlacementPool(those(broker -> !broker.retiring && !full.contains(broker.id)), avoidsGaps, chance);
+        this.roomy = new PlacementPool(
+                those(broker -> !broker.retiring && !full.crowded().contains(broker.id)), avoidsGaps, chance);
     }
 
     /**
      * Uses all registered brokers except those in the middle of a controlled shutdown. A broker that has stopped may
      * return, like any fenced one. Retiring and full brokers are left out while the others suffice.
      */
-    static ReplicaPlacement over(ClusterImage image, Set<Integer> full, Seeded chance) {
+    static ReplicaPlacement over(ClusterImage image, FullDisks full, Seeded chance) {
         return new ReplicaPlacement(image, full, chance);
     }
 

@@ -36,7 +36,7 @@ final class TopicCreation {
         this.image = image;
         this.settings = context.settings();
         this.ids = chance.split();
-        this.placement = ReplicaPlacement.over(image, context.full().crowded(), chance.split());
+        this.placement = ReplicaPlacement.over(image, context.full(), chance.split());
     }
 
     static Decision decide(ClusterImage image, CreateTopics command, DecideContext context) {

@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
+import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -45,7 +46,7 @@ class ReplicaPlacementTest {
     }
 
     static List<List<Integer>> place(ClusterImage image, int partitions, int replicationFactor, long seed) {
-        ReplicaPlacement placement = ReplicaPlacement.over(image, Set.of(), new Seeded(seed));
+        ReplicaPlacement placement = ReplicaPlacement.over(image, FullDisks.NONE, new Seeded(seed));
         assertThat(placement.problem(replicationFactor)).isNull();
         List<List<Integer>> result = new ArrayList<>();
         for (int i = 0; i < partitions; i++) {
@@ -99,13 +100,13 @@ class ReplicaPlacementTest {
     void impossiblePlacementNamesTheReason() {
         TestCluster c = cluster(3, Set.of(), "");
         c.run(new QuorumCommand.ShutDownBroker(c.ref(1)));
-        ReplicaPlacement two = ReplicaPlacement.over(c.image, Set.of(), new Seeded(1));
+        ReplicaPlacement two = ReplicaPlacement.over(c.image, FullDisks.NONE, new Seeded(1));
         assertThat(two.problem(2)).isNull();
         assertThat(two.problem(3)).contains("3").contains("2");
         c.fence(2, 3);
-        assertThat(ReplicaPlacement.over(c.image, Set.of(), new Seeded(1)).problem(1))
+        assertThat(ReplicaPlacement.over(c.image, FullDisks.NONE, new Seeded(1)).problem(1))
                 .contains("fenced");
-        assertThat(ReplicaPlacement.over(ClusterImage.EMPTY, Set.of(), new Seeded(1))
+        assertThat(ReplicaPlacement.over(ClusterImage.EMPTY, FullDisks.NONE, new Seeded(1))
                         .problem(1))
                 .isNotNull();
     }

@@ -17,9 +17,17 @@ public final class RoomPromise {
 
     /** Changes the promise to that many bytes. Returns false, and holds nothing, if they would reach the reserve. */
     public boolean hold(long needed) {
+        // A copy that runs may use a part of the margin, or its own index could stop it.
+        return hold(needed, bytes > 0 ? room.marginBytes() / 2 : 0);
+    }
+
+    /** The same, but these bytes may take half of the reserve. */
+    public boolean holdIntoReserve(long needed) {
+        return hold(needed, room.marginBytes() + room.reserveBytes() / 2);
+    }
+
+    private boolean hold(long needed, long slack) {
         synchronized (account) {
-            // A copy that runs may use a part of the margin, or its own index could stop it.
-            long slack = bytes > 0 ? room.marginBytes() / 2 : 0;
             release();
             if (needed - slack > room.roomForCopies()) {
                 return false;

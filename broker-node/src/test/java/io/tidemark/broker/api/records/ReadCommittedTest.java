@@ -312,6 +312,7 @@ class ReadCommittedTest extends HandDrivenBroker {
         following.fetched(
                 new ReplicaEvent.FetchAnswered(1, end, ErrorCode.NONE, diverging, highWatermark, 0, batches),
                 batch,
+                0,
                 () -> {});
         settle();
         settle();

@@ -118,7 +118,7 @@ final class Room {
         return directory == null ? 0 : directory.used();
     }
 
-    /** True if one directory can take the replica, and stays below that fraction of its disk. */
+    /** True if one directory can take the replica, and stays within that fraction of its disk. */
     boolean takes(Part part, double limit) {
         for (DirectoryLoad directory : open) {
             if (takes(directory, part, limit)) {
@@ -152,7 +152,7 @@ final class Room {
         long left = directory.free() - promised.getOrDefault(directory.volume(), 0L) - bytes;
         return directory.capacity() <= 0
                 || left >= DiskFill.keptFromCopies(directory.capacity(), directory.reserve())
-                        && DiskFill.used(directory.capacity(), left) < limit;
+                        && DiskFill.used(directory.capacity(), left) <= limit;
     }
 
     private void promise(DirectoryLoad directory, long bytes) {
