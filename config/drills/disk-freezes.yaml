@@ -1,8 +1,8 @@
 # The first disk of broker 1 is behind FUSE; root is needed, and Python with fusepy.
 name: disk-freezes
 promise: >
-  If the appends to a disk hang, all leaders of its broker move within 2 s. The broker returns with the disk, and
-  nothing is lost.
+  If the appends to a disk hang, all leaders of its broker move within 2 s, and a producer with Kafka's default
+  timeouts writes on within 3 s. The broker returns with the disk, and nothing is lost.
 cluster:
   controllers: 1
   directories: {1: 2}
@@ -11,7 +11,7 @@ cluster:
     - {name: others, assignment: [[1, 2, 3], [3, 1, 2]]}
 workload:
   producers:
-    - {name: steady, acks: all, rate: 25}
+    - {name: steady, acks: all, rate: 25, default-timeouts: true}
   consumers:
     - {name: reader}
 steps:
@@ -29,3 +29,4 @@ expect:
   lost: 0
   died: 0
   leader-move-ms: {most: 2000}
+  unavailable-ms: {most: 3000}

@@ -115,7 +115,7 @@ public final class Broker {
                 health,
                 storage.worthWarmingUp(),
                 () -> killed || interference.silent()));
-        storage.afterWatch(new HangingLoops(broker, storage.drives(), partitions, heartbeats)::look);
+        storage.afterWatch(new HangingLoops(broker, storage.drives(), partitions, heartbeats, network.server())::look);
         DiskWiring disks = parts.add(new DiskWiring(broker, storage, threads, quorum, partitions));
         parts.add(new Upkeep(broker, threads, jobs, storage.drives(), loops, health.clocks()));
         CoordinatorWiring coordinators =

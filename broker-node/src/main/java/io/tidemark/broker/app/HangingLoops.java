@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.config.DiskConfig;
 import java.nio.file.Path;
@@ -10,7 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets other brokers take over while an event loop hangs in one of several disks, because the partitions of the other disks
- * on that loop stand still too (D5). Called on one thread.
+ * on that loop stand still too (D5). It turns the clients away meanwhile: they would wait for their answers until
+ * their own timeout, and only then look for the new leaders. Called on one thread.
  */
 final class HangingLoops {
     private static final Logger LOG = LoggerFactory.getLogger(HangingLoops.class);
@@ -22,13 +24,20 @@ final class HangingLoops {
     private final List<DataDrive> drives;
     private final Partitions partitions;
     private final Heartbeats heartbeats;
+    private final NetServer server;
     private boolean hanging;
 
-    HangingLoops(BrokerContext broker, List<DataDrive> drives, Partitions partitions, Heartbeats heartbeats) {
+    HangingLoops(
+            BrokerContext broker,
+            List<DataDrive> drives,
+            Partitions partitions,
+            Heartbeats heartbeats,
+            NetServer server) {
         this.broker = broker;
         this.drives = drives;
         this.partitions = partitions;
         this.heartbeats = heartbeats;
+        this.server = server;
     }
 
     void look() {
@@ -40,11 +49,14 @@ final class HangingLoops {
         if (hanging != holding.isPresent()) {
             hanging = holding.isPresent();
             heartbeats.hanging(hanging);
+            server.turnClientsAway(hanging);
             holding.ifPresentOrElse(
                     path -> LOG.warn(
-                            "an event loop hangs in the data directory {}, so this broker asks to be fenced; check that disk",
+                            "an event loop hangs in the data directory {}, so this broker asks to be fenced"
+                                    + " and refuses clients; check that disk",
                             path),
-                    () -> LOG.info("no event loop hangs any more, so this broker asks to be unfenced"));
+                    () -> LOG.info(
+                            "no event loop hangs any more, so this broker asks to be unfenced and serves clients"));
         }
     }
 

@@ -32,6 +32,8 @@ final class Admission {
     /** The number of connections that the file descriptors of the process allow. */
     private volatile int room = Integer.MAX_VALUE;
 
+    private volatile boolean refusesAll;
+
     private final AtomicInteger open = new AtomicInteger();
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     private final CreationRate rate = new CreationRate();
@@ -73,6 +75,12 @@ final class Admission {
      */
     void settings(ConnectionSettings newer) {
         settings = newer;
+        doors.forEach(Door::review);
+    }
+
+    /** See {@link NetServer#turnClientsAway}. */
+    void refuseAll(boolean value) {
+        refusesAll = value;
         doors.forEach(Door::review);
     }
 
@@ -161,6 +169,10 @@ final class Admission {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             Channel accepted = (Channel) message;
+            if (refusesAll) {
+                accepted.unsafe().closeForcibly();
+                return;
+            }
             InetAddress address = accepted.remoteAddress() instanceof InetSocketAddress from
                     ? from.getAddress()
                     : InetAddress.getLoopbackAddress();
@@ -242,7 +254,8 @@ final class Admission {
                 context.executor().schedule(this::lookAgain, LOOK_AGAIN_MS, TimeUnit.MILLISECONDS);
             }
             boolean mayAccept = !full() || isProtected(listener);
-            context.channel().config().setAutoRead(!hurried && mayAccept && !listenerFull());
+            // A client that is refused must not wait in the backlog.
+            context.channel().config().setAutoRead(refusesAll || (!hurried && mayAccept && !listenerFull()));
         }
     }
 }

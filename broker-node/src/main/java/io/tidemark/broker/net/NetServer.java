@@ -62,6 +62,7 @@ public final class NetServer implements AutoCloseable {
 
     private final NetSettings settings;
     private final EventLoopGroup group;
+    private final Entrance entrance;
     private final Map<EventExecutor, LoopHost> hosts = new IdentityHashMap<>();
     private final List<LoopHost> loops = new ArrayList<>();
     private final Complaints complaints = new Complaints();
@@ -99,7 +100,10 @@ public final class NetServer implements AutoCloseable {
         this.budget = new FrameBudget(frameBytes);
         this.admission = new Admission(limits, complaints, this::closeSilentOne, this::closeIdleOnes);
         this.strangers = new Strangers(admission::most);
-        this.group = new MultiThreadIoEventLoopGroup(settings.loops(), new DefaultThreadFactory("loop"), transport());
+        SocketShutdown sockets = new SocketShutdown();
+        this.entrance = new Entrance(transport(), sockets);
+        this.group = new MultiThreadIoEventLoopGroup(
+                settings.loops(), new DefaultThreadFactory("loop"), sockets.guarding(transport()));
         for (EventExecutor executor : group) {
             LoopHost host = new LoopHost((EventLoop) executor, loops.size(), onLoopFailure);
             hosts.put(executor, host);
@@ -140,6 +144,17 @@ public final class NetServer implements AutoCloseable {
      */
     public void room(int connections) {
         admission.room(connections);
+    }
+
+    /**
+     * True ends all connections of all listeners, and from then on each new one at once, until a call with false. This
+     * needs no event loop, and the ports stay bound (D5). May be called on any thread.
+     */
+    public void turnClientsAway(boolean away) {
+        admission.refuseAll(away);
+        if (away) {
+            entrance.endAll();
+        }
     }
 
     /**
@@ -202,7 +217,7 @@ public final class NetServer implements AutoCloseable {
             throw new IOException("cannot listen on " + name + ": the host name is unknown");
         }
         ChannelFuture bound = new ServerBootstrap()
-                .group(group)
+                .group(entrance.thread(), group)
                 .channel(serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, 512)
@@ -211,7 +226,7 @@ public final class NetServer implements AutoCloseable {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(admission.door(listener.name()), new Numbering());
+                        channel.pipeline().addLast(admission.door(listener.name()), new Numbering(), entrance);
                     }
                 })
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -315,6 +330,7 @@ public final class NetServer implements AutoCloseable {
         workers.close();
         loops.forEach(host -> host.eventLoop().execute(host.frames()::close));
         group.shutdownGracefully(0, 3, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+        entrance.close();
     }
 
     /** The transport for event loops: epoll where there is one. */

@@ -292,7 +292,8 @@ public final class DrillReader {
     }
 
     private static ProducerPlan producer(YamlNode node) {
-        Map<String, YamlNode> fields = node.fields(Set.of("name", "acks", "idempotent", "rate", "count"));
+        Map<String, YamlNode> fields =
+                node.fields(Set.of("name", "acks", "idempotent", "rate", "count", "default-timeouts"));
         YamlNode acks = required(node, fields, "acks");
         if (!acks.text().equals("all") && !acks.text().equals("1")) {
             throw acks.wrong("acks must be all or 1");
@@ -308,7 +309,9 @@ public final class DrillReader {
                 acks.text(),
                 idempotent,
                 fields.containsKey("rate") ? (int) fields.get("rate").number(1, 10_000) : 200,
-                fields.containsKey("count") ? fields.get("count").number(1, 100_000_000) : Long.MAX_VALUE);
+                fields.containsKey("count") ? fields.get("count").number(1, 100_000_000) : Long.MAX_VALUE,
+                fields.containsKey("default-timeouts")
+                        && fields.get("default-timeouts").flag());
     }
 
     private static Keeps keeps(YamlNode node) {

@@ -40,8 +40,10 @@ public record WorkloadPlan(
      * @param acks "all" or "1"
      * @param perSecond records a second and partition
      * @param count records a partition, after which the producer stops
+     * @param defaultTimeouts true for Kafka's default timeouts and backoffs, false for short ones
      */
-    public record ProducerPlan(String name, String acks, boolean idempotent, int perSecond, long count) {
+    public record ProducerPlan(
+            String name, String acks, boolean idempotent, int perSecond, long count, boolean defaultTimeouts) {
         /** True if an acknowledged record must survive. */
         public boolean promises() {
             return acks.equals("all");

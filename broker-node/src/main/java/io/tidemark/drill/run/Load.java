@@ -75,7 +75,10 @@ final class Load {
     }
 
     private Writing writing(int index, ProducerPlan plan, TopicPartition partition) {
-        Map<String, Object> settings = new HashMap<>(SteadyWriter.impatient(bootstrap));
+        Map<String, Object> settings = new HashMap<>(
+                plan.defaultTimeouts()
+                        ? Map.of(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap)
+                        : SteadyWriter.impatient(bootstrap));
         settings.put(ProducerConfig.CLIENT_ID_CONFIG, plan.name() + "-" + partition);
         settings.put(ProducerConfig.ACKS_CONFIG, plan.acks());
         settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, plan.idempotent());

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 @Tag("core")
 class ReckoningTest {
     private static final long SECOND = Promises.NUMBERS_PER_PRODUCER;
-    private static final ProducerPlan STEADY = new ProducerPlan("steady", "all", true, 1, Long.MAX_VALUE);
-    private static final ProducerPlan PLAIN = new ProducerPlan("plain", "all", false, 1, Long.MAX_VALUE);
-    private static final ProducerPlan HASTY = new ProducerPlan("hasty", "1", false, 1, Long.MAX_VALUE);
+    private static final ProducerPlan STEADY = new ProducerPlan("steady", "all", true, 1, Long.MAX_VALUE, false);
+    private static final ProducerPlan PLAIN = new ProducerPlan("plain", "all", false, 1, Long.MAX_VALUE, false);
+    private static final ProducerPlan HASTY = new ProducerPlan("hasty", "1", false, 1, Long.MAX_VALUE, false);
 
     @Test
     void keptPromisesGiveNoViolation() {
