@@ -76,6 +76,7 @@ public final class QuorumServer implements AutoCloseable {
             join.leave();
         }
         boolean forming = QuorumStorage.begin(settings.directory()) && !joining;
+        syncs.beforeStart();
         machine.recovery(RecoveryFile.read(RecoveryFile.in(settings.directory())));
         Hangups hangups = new Hangups();
         server = RaftServer.newBuilder()

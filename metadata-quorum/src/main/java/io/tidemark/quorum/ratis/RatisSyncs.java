@@ -3,11 +3,13 @@ package io.tidemark.quorum.ratis;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.SegmentFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
@@ -52,6 +54,39 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
         this.group = group;
         this.current = group.resolve(NodeFiles.CURRENT);
         this.fatal = fatal;
+    }
+
+    /**
+     * Called before Ratis reads its log, all of which it counts as synced. The last process may have ended before a sync
+     * of the open file, or because that sync failed. Linux then keeps the pages as clean, and only a write makes it try
+     * them again. Ratis closes a file only after its sync has succeeded.
+     */
+    void beforeStart() throws IOException {
+        for (Path file : Files.isDirectory(current) ? list(current) : List.<Path>of()) {
+            if (SegmentFile.parse(file).filter(SegmentFile::isOpen).isPresent()) {
+                try {
+                    writeAgain(file);
+                } catch (IOException e) {
+                    // This may be the report of an earlier failure, which no process has received yet.
+                    writeAgain(file);
+                }
+            }
+        }
+    }
+
+    private static void writeAgain(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            ByteBuffer bytes = ByteBuffer.allocate(1 << 16);
+            for (long at = 0; channel.read(bytes.clear(), at) > 0; ) {
+                for (bytes.flip(); bytes.hasRemaining(); ) {
+                    at += channel.write(bytes, at);
+                }
+            }
+            channel.force(true);
+        } catch (IOException e) {
+            throw new IOException(
+                    file + " cannot be synced (" + e.getMessage() + "): check its disk, and mount it again", e);
+        }
     }
 
     /** Called once Ratis has created or found its folders. The last process may have ended before a sync. */
