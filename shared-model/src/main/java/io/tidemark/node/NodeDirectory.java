@@ -5,14 +5,8 @@ import io.tidemark.config.OwnCommand;
 import io.tidemark.config.SecurityConfig;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
@@ -39,11 +33,9 @@ public final class NodeDirectory implements AutoCloseable {
      */
     public static final String AWAITING_IMAGE = "quorum.awaiting-image";
 
-    private static final String LOCK_FILE = ".lock";
-
     /** Files that do not count when a directory is checked for being empty. */
     private static final Set<String> IGNORED = Set.of(
-            LOCK_FILE,
+            DirectoryLock.FILE,
             JOINING,
             AWAITING_IMAGE,
             Founders.FILE,
@@ -53,12 +45,12 @@ public final class NodeDirectory implements AutoCloseable {
 
     private final Path path;
     private final DirectoryIdentity identity;
-    private final FileChannel lockChannel;
+    private final DirectoryLock lock;
 
-    private NodeDirectory(Path path, DirectoryIdentity identity, FileChannel lockChannel) {
+    private NodeDirectory(Path path, DirectoryIdentity identity, DirectoryLock lock) {
         this.path = path;
         this.identity = identity;
-        this.lockChannel = lockChannel;
+        this.lock = lock;
     }
 
     /**
@@ -115,7 +107,7 @@ public final class NodeDirectory implements AutoCloseable {
      */
     public static NodeDirectory open(Path path, int nodeId) {
         requireFormatted(path, nodeId);
-        FileChannel lock = lock(path);
+        DirectoryLock lock = lock(path);
         try {
             DirectoryIdentity identity = requireFormatted(path, nodeId);
             if (identity.nodeId() != nodeId) {
@@ -124,7 +116,7 @@ public final class NodeDirectory implements AutoCloseable {
             }
             return new NodeDirectory(path, identity, lock);
         } catch (RuntimeException e) {
-            closeQuietly(lock, e);
+            lock.closeAfter(e);
             throw e;
         }
     }
@@ -153,7 +145,7 @@ public final class NodeDirectory implements AutoCloseable {
             requireSame(path, directory.identity, clusterId, nodeId);
             return directory;
         } catch (DirectoryException e) {
-            closeQuietly(directory.lockChannel, e);
+            directory.lock.closeAfter(e);
             throw e;
         }
     }
@@ -209,7 +201,7 @@ public final class NodeDirectory implements AutoCloseable {
     @Override
     public void close() {
         try {
-            lockChannel.close();
+            lock.close();
         } catch (IOException e) {
             throw new DirectoryException(path + ": cannot release the lock: " + reason(e), e);
         }
@@ -251,55 +243,11 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
-    private static FileChannel lock(Path path) {
-        Path file = path.resolve(LOCK_FILE);
-        FileChannel channel;
+    private static DirectoryLock lock(Path path) {
         try {
-            channel = FileChannel.open(
-                    file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            return DirectoryLock.take(path);
         } catch (IOException e) {
             throw new DirectoryException(path + " cannot be locked: " + reason(e), e);
-        }
-        try {
-            FileLock lock = channel.tryLock();
-            if (lock == null) {
-                throw new DirectoryException(path + " is in use by another process" + holder(channel));
-            }
-            // The reserve is freed before anything is written, even the process id below.
-            DiskReserve.free(path);
-            channel.truncate(0);
-            channel.write(
-                    StandardCharsets.US_ASCII.encode(
-                            Long.toString(ProcessHandle.current().pid())),
-                    0);
-            return channel;
-        } catch (OverlappingFileLockException e) {
-            DirectoryException refused = new DirectoryException(path + " is already in use by this process", e);
-            closeQuietly(channel, refused);
-            throw refused;
-        } catch (IOException e) {
-            DirectoryException refused = new DirectoryException(path + " cannot be locked: " + reason(e), e);
-            closeQuietly(channel, refused);
-            throw refused;
-        } catch (DirectoryException e) {
-            closeQuietly(channel, e);
-            throw e;
-        }
-    }
-
-    /** Returns the process id that the holder of the lock has written to the file. Used in the message only. */
-    private static String holder(FileChannel channel) throws IOException {
-        ByteBuffer text = ByteBuffer.allocate(20);
-        channel.read(text, 0);
-        String pid = StandardCharsets.US_ASCII.decode(text.flip()).toString();
-        return pid.isEmpty() ? "" : " (process " + pid + ")";
-    }
-
-    private static void closeQuietly(FileChannel channel, RuntimeException because) {
-        try {
-            channel.close();
-        } catch (IOException e) {
-            because.addSuppressed(e);
         }
     }
 

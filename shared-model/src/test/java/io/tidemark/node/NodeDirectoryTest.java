@@ -74,14 +74,8 @@ class NodeDirectoryTest {
     @Test
     void aDirectoryInUseByAnotherProcessIsRefused() throws Exception {
         Path path = formatted();
-        Process holder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Holder.class.getName(),
-                        path.toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        Process holder =
+                holderOf(path).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         try (BufferedReader out =
                 new BufferedReader(new InputStreamReader(holder.getInputStream(), StandardCharsets.UTF_8))) {
             assertThat(out.readLine()).isEqualTo("held");
@@ -90,6 +84,33 @@ class NodeDirectoryTest {
             holder.destroyForcibly().waitFor();
         }
         NodeDirectory.open(path, 1).close();
+    }
+
+    /** A process loses its lock when it closes any descriptor of the file. */
+    @Test
+    void refusalOfASecondNameKeepsTheLock() throws Exception {
+        Path path = formatted();
+        try (NodeDirectory held = NodeDirectory.open(path, 1)) {
+            assertRefused(Files.createSymbolicLink(path.resolve("link"), held.path()), "in use by this process");
+            Process other = holderOf(path).redirectErrorStream(true).start();
+            try (BufferedReader out = other.inputReader(StandardCharsets.UTF_8)) {
+                assertThat(out.lines()
+                                .filter(line -> line.equals("held") || line.contains("in use"))
+                                .findFirst())
+                        .hasValueSatisfying(line -> assertThat(line).contains("is in use by another process"));
+            } finally {
+                other.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    private static ProcessBuilder holderOf(Path path) {
+        return new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Holder.class.getName(),
+                path.toString());
     }
 
     @Test
