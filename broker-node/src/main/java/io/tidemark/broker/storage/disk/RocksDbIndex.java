@@ -18,9 +18,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.Cache;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.Priority;
 import org.rocksdb.RocksDB;
@@ -42,11 +45,18 @@ public final class RocksDbIndex implements OffsetIndex {
     private static final byte[] FORMAT_KEY = "format".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FORMAT = {1};
     private static final long MEMTABLE_BYTES = 8L << 20;
+    private static final long CACHE_BYTES = 32L << 20;
+    /** The size at which RocksDB begins a new file for its own messages. */
+    private static final long LOG_BYTES = 1L << 20;
+
     private static final AtomicInteger OPEN_DATABASES = new AtomicInteger();
 
     static {
         RocksDB.loadLibrary();
     }
+
+    /** All databases of the process share it. */
+    private static final Cache BLOCKS = new LRUCache(CACHE_BYTES);
 
     private final Disk disk;
     private final Path directory;
@@ -99,6 +109,8 @@ public final class RocksDbIndex implements OffsetIndex {
                 .setParanoidChecks(true)
                 .setWriteBufferSize(MEMTABLE_BYTES)
                 .setMaxWriteBufferNumber(2)
+                .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(BLOCKS))
+                .setMaxLogFileSize(LOG_BYTES)
                 .setKeepLogFileNum(2)
                 .setMaxOpenFiles(64)
                 // Closing without a flush is like a crash, in tests too.

@@ -11,6 +11,7 @@ import io.tidemark.model.TopicId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +52,19 @@ class RocksDbIndexTest {
     @AfterEach
     void close() {
         index.close();
+    }
+
+    @Test
+    void disksShareOneCacheAndLimitTheirLogs() throws IOException {
+        RocksDbIndex.open(disk, root.resolve("b/index")).close();
+        index.close();
+        List<String> caches = new ArrayList<>();
+        for (String name : List.of("a", "b")) {
+            List<String> options = Files.readAllLines(root.resolve(name).resolve("index/LOG"));
+            assertThat(options).anyMatch(line -> line.endsWith("max_log_file_size: 1048576"));
+            options.stream().filter(line -> line.contains(" block_cache: 0x")).forEach(caches::add);
+        }
+        assertThat(caches).hasSize(2).containsOnly(caches.get(0));
     }
 
     private static IndexEntry entry(long offset) {
