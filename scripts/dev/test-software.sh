@@ -11,7 +11,7 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs java-3 hosts sshd slow-disks small-disks faketime
-  browser browser-driver prometheus sslscan containers shells)
+  browser browser-driver prometheus sslscan containers shells loop-devices)
 KAFKAJS_VERSION=2.2.4
 JAVA_3_VERSION=3.9.1
 # Not below target: "mvn clean" must not remove it.
@@ -68,6 +68,10 @@ check() {
       [[ $(id -u) -eq 0 ]] && (exec 3<>/dev/fuse) 2>/dev/null || return $NOT_ALLOWED
       ;;
     small-disks) can_mount || return $NOT_ALLOWED ;;
+    loop-devices)
+      command -v mkfs.ext4 >/dev/null && command -v debugfs >/dev/null || return $MISSING
+      can_mount && [[ -w $(losetup --find 2>/dev/null) ]] && unshare --mount true 2>/dev/null || return $NOT_ALLOWED
+      ;;
     faketime) has_faketime || return $MISSING ;;
     browser) has_browser || return $MISSING ;;
     browser-driver) has_browser && command -v chromedriver >/dev/null || return $MISSING ;;
@@ -119,6 +123,7 @@ install_all() {
   /usr/bin/python3 -c 'import socket' 2>/dev/null || packages+=(python3-minimal)
   check sshd || packages+=(openssh-server openssh-client)
   has_fusepy || packages+=(python3-fusepy)
+  command -v debugfs >/dev/null || packages+=(e2fsprogs)
   has_faketime || packages+=(libfaketime)
   check sslscan || packages+=(sslscan)
   command -v debootstrap >/dev/null || packages+=(debootstrap)

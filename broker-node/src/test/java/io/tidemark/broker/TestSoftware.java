@@ -28,6 +28,8 @@ public enum TestSoftware {
     SLOW_DISKS("slow-disks"),
     /** Small disks in memory, which can be filled quickly. */
     SMALL_DISKS("small-disks"),
+    /** ext4 on loop devices, which can fail a sync and be mounted again. */
+    LOOP_DEVICES("loop-devices"),
     FAKETIME("faketime"),
     /** debootstrap, and namespaces for mounts, networks and processes. */
     CONTAINERS("containers"),

@@ -149,7 +149,8 @@ final class DeviceCheck {
                 } catch (UnreadableException e) {
                     // Some kernels fail every read of a block whose write has failed, once its page is evicted.
                     int unreadable = firstUnreadable(device, at);
-                    if (unreadable == NOWHERE) {
+                    // If not even the start of the file can be read, the disk is at fault, and may recover.
+                    if (unreadable == NOWHERE || firstUnreadable(device, 0) == 0) {
                         throw e;
                     }
                     return first == NOWHERE ? unreadable : first;

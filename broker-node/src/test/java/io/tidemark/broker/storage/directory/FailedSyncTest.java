@@ -7,12 +7,14 @@ import io.tidemark.broker.storage.io.Boot;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.ForwardingDisk;
 import io.tidemark.broker.storage.io.LostWritesException;
+import io.tidemark.broker.storage.io.UnreadableException;
 import io.tidemark.broker.storage.log.Batches;
 import io.tidemark.broker.storage.log.KeyedLog;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogRig;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
+import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SimDisk;
 import java.io.IOException;
@@ -153,6 +155,19 @@ class FailedSyncTest {
         reopen(Return.RESTART_WITHOUT_NOTE);
         assertThat(log.logEndOffset()).isEqualTo(end);
         assertLaterRecordsSurviveAMount();
+    }
+
+    @Test
+    void logIsNotCutBecauseItsDiskCannotBeRead() throws IOException {
+        failASync(1);
+        long end = log.logEndOffset();
+        Path segment = FOLDER.resolve(Segment.fileName(0));
+        disk.failReads(segment, 0, Integer.MAX_VALUE);
+        assertThatThrownBy(() -> reopen(Return.DISK_ONLINE)).isInstanceOf(UnreadableException.class);
+
+        disk.failReads(segment, 0, 0);
+        reopen(Return.DISK_ONLINE);
+        assertThat(log.logEndOffset()).isEqualTo(end);
     }
 
     @Test
