@@ -2,6 +2,8 @@
 #
 #     scripts/dist.sh --runtime --out target/image.tar.gz && docker build -t tidemark .
 FROM debian:12-slim
+# Health checks of compose files call nc and wget, which Kafka's image has.
+RUN apt-get update && apt-get install -y --no-install-recommends netcat-openbsd wget && rm -r /var/lib/apt/lists/*
 ADD target/image.tar.gz /opt/
 RUN bash /opt/tidemark-*/bin/image.sh
 ENV LANG=C.UTF-8 LOG_DIR=/tmp/tidemark

@@ -11,7 +11,8 @@
 #
 # Prints the package's path. With GNU tar, the same jars always give the same bytes of the plain tarball.
 #
-# Environment: JAVA_HOME; TIDEMARK_CLASSPATH to pack other classes than the built jars.
+# Environment: JAVA_HOME; TIDEMARK_CLASSPATH to pack other classes than the built jars; DEBFULLNAME and DEBEMAIL for the
+# maintainer of a Debian package (default git's user.email).
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"

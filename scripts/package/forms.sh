@@ -14,6 +14,11 @@ TOOL_JARS=(kafka-tools kafka-tools-api kafka-share-coordinator argparse4j common
 
 deb_architecture() { if [[ $runtime == yes ]]; then dpkg --print-architecture; else echo all; fi; }
 
+# Whoever builds the package maintains it. Debian's own tools read these two variables too.
+deb_maintainer() {
+  echo "${DEBFULLNAME:-Tidemark} <${DEBEMAIL:-$(git -C "$ROOT" config user.email 2>/dev/null || echo "$(id -un)@localhost")}>"
+}
+
 package_name() {
   case $form-$runtime in
     junit-*) echo "tidemark-junit-$version.jar" ;;
@@ -58,27 +63,36 @@ pack_deb() {
   local tree=$work/deb java=', default-jre-headless (>= 2:1.17) | java17-runtime-headless' level=1
   [[ $runtime == no ]] || java='' level=6
   umask 022
-  mkdir -p "$tree"/{DEBIAN,etc/{default,tidemark},lib/systemd/system,usr/{bin,lib}} \
+  mkdir -p "$tree"/{DEBIAN,etc/{default,tidemark},lib/systemd/{system,system-generators},usr/{bin,lib}} \
     "$tree"/usr/share/{doc/tidemark,bash-completion/completions,zsh/vendor-completions,fish/vendor_completions.d}
   "$top/bin/tidemark" completion bash >"$tree/usr/share/bash-completion/completions/tidemark"
   "$top/bin/tidemark" completion zsh >"$tree/usr/share/zsh/vendor-completions/_tidemark"
   "$top/bin/tidemark" completion fish >"$tree/usr/share/fish/vendor_completions.d/tidemark.fish"
   cat "$top/NOTICE" "$top/LICENSE" >"$tree/usr/share/doc/tidemark/copyright"
+  gzip -9n >"$tree/usr/share/doc/tidemark/changelog.gz" <<CHANGES
+tidemark (${version//-/\~}) unstable; urgency=medium
+
+  * NEWS.gz in this folder lists the changes of each version.
+
+ -- $(deb_maintainer)  $(date -R)
+CHANGES
+  gzip -9n <"$ROOT/CHANGELOG.md" >"$tree/usr/share/doc/tidemark/NEWS.gz"
   mv "$top" "$tree/usr/lib/tidemark"
   ln -s ../lib/tidemark/bin/tidemark "$tree/usr/bin/tidemark"
   ln -s ../../../lib/tidemark/docs "$tree/usr/share/doc/tidemark/docs"
   install -m 644 "$PARTS/deb/node.properties" "$tree/etc/tidemark/"
   install -m 644 "$PARTS/deb/default" "$tree/etc/default/tidemark"
   install -m 644 "$PARTS/deb/tidemark.service" "$tree/lib/systemd/system/"
+  install -m 755 "$PARTS/deb/tidemark-mounts" "$tree/lib/systemd/system-generators/"
   install -m 755 "$PARTS"/deb/{postinst,prerm,postrm} "$tree/DEBIAN/"
   printf '%s\n' /etc/default/tidemark /etc/tidemark/node.properties >"$tree/DEBIAN/conffiles"
   cat >"$tree/DEBIAN/control" <<CONTROL
 Package: tidemark
 Version: ${version//-/\~}
 Architecture: $(deb_architecture)
-Maintainer: Tidemark
+Maintainer: $(deb_maintainer)
 Installed-Size: $(du -sk "$tree" | cut -f 1)
-Depends: bash (>= 4.1), passwd, libc6, libstdc++6, zlib1g$java
+Depends: bash (>= 4.1), passwd, init-system-helpers, libc6, libstdc++6, zlib1g$java
 Section: net
 Priority: optional
 Description: replicated log that speaks the Kafka protocol

@@ -22,6 +22,9 @@ forward /opt/kafka/bin/kafka-server-start.sh start
 forward /opt/kafka/bin/kafka-storage.sh ''
 for tool in $(tidemark completion words kafka ''); do
   forward "/opt/kafka/bin/kafka-$tool.sh" "kafka $tool"
+  # Health checks written for the images of Bitnami and Confluent call the tools by these names.
+  ln -s "/opt/kafka/bin/kafka-$tool.sh" /usr/local/bin/
+  ln -s "/opt/kafka/bin/kafka-$tool.sh" "/usr/local/bin/kafka-$tool"
 done
 tidemark cache
 rm -rf /tmp/hsperfdata_root

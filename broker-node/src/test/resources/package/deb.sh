@@ -22,6 +22,8 @@ start_unit() {
 
 inside debian 0 dpkg --install /tmp/first.deb >installed
 prints '^$' ls -A debian/var/lib/tidemark
+prints '^[^<]+ <[^@]+@[^>]+>$' dpkg-deb --field "$2" Maintainer
+prints '^tidemark \(' zcat debian/usr/share/doc/tidemark/changelog.gz
 prints formatted inside debian 0 sh -c "$(grep runuser installed)"
 echo num.partitions=3 >>debian/etc/tidemark/node.properties
 start_unit

@@ -29,13 +29,16 @@ inside empty 1000 bash -ec 'cd /tmp; TIMEFORMAT="%R s from tar to the acknowledg
 echo "== the image"
 copy_root "$1" image
 tar -xzf "$2" -C "image$(instruction ADD | cut -d ' ' -f 2)"
-prints 'a command loads$' inside image 0 sh -c "$(instruction RUN)"
+prints 'a command loads$' inside image 0 sh -c "$(instruction RUN | grep -v '^apt-get')"
 
 echo "== one node without variables, and SIGTERM"
 create one
 run one
 ready one
 prints 'Created topic' call one /opt/kafka/bin/kafka-topics.sh --bootstrap-server localhost:9092 --create --topic t
+prints succeeded call one nc -vz localhost 9092
+prints ready call one wget -qO- http://localhost:10092/readyz
+prints '^t$' call one kafka-topics --bootstrap-server localhost:9092 --list
 prints acknowledged call one tidemark produce t <<<kept
 signal TERM one
 [[ $STATUS -eq 143 ]] || fail "SIGTERM gave the status $STATUS"
