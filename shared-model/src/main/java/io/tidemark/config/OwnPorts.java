@@ -58,6 +58,13 @@ record OwnPorts(
                         && (mapped.isEmpty() || mapped.values().stream().anyMatch(wanted));
     }
 
+    /** Like {@link #offer}, but on a broker the controllers' port does not count. */
+    boolean offerClients(Predicate<SecurityProtocol> wanted) {
+        return clients.isEmpty() || !known
+                ? offer(wanted)
+                : clients.stream().map(Listener::protocol).anyMatch(wanted);
+    }
+
     /** True if a socket that is bound to {@code host} can be reached only where one that is bound to {@code limit} can. */
     static boolean isWithin(String host, String limit) {
         if (Safeguards.isEverywhere(limit) || host.equalsIgnoreCase(limit) || Loopback.is(host)) {

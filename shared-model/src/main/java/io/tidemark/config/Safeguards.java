@@ -134,7 +134,8 @@ public final class Safeguards {
         return CharMatcher.anyOf("\"' ").trimFrom(value).toLowerCase(Locale.ROOT);
     }
 
-    static boolean isOn(String value) {
+    /** False for an empty value, and for one such as "false" or "none". */
+    public static boolean isOn(String value) {
         return !OFF.contains(bare(value));
     }
 

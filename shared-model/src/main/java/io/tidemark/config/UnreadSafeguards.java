@@ -24,11 +24,15 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
     private static final Pattern LOGIN = words("sasl|jaas|scram|gssapi|kerberos|krb5|keytab|oauth(bearer)?|oidc|ldap"
             + "|authn?|authenticat(e|ion|or)|login|secured?|security|token");
     private static final Pattern ADDRESS = Pattern.compile(
-            "host\\.name|(.*\\.)?(bind|listen|listener)(\\.(address|addr|host|ip|interface))?|interface");
+            "host\\.name|(.*\\.)?(bind|listen|listener)\\.(address|addr|host|ip|interface)|bind|listen|interface");
     private static final Pattern CALLERS =
             words("(allow|white|deny|black|block)\\.?list|allowed\\.(ips?|hosts|addresses)");
     private static final Pattern SECURED_VALUE =
             Pattern.compile("(?i)(ssl|sasl_plaintext)://|:(sasl_|ssl\\b)|LoginModule\\s|\\.\\w*Authorizer$");
+
+    private static final Pattern OF_LISTENER = Pattern.compile("(.*\\.)?listeners?\\..*\\.(ssl|sasl)\\..*");
+    /** A key with such a word asks for protection by being false. */
+    private static final Pattern NEGATED = words("disabled?|skip|insecure|anonymous");
 
     /** Kafka's image reads these beside the keys that it derives from them. */
     private static final Pattern STORE_FILES = Pattern.compile("ssl\\.\\w+\\.(filename|credentials)");
@@ -54,6 +58,11 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
         if (elsewhere || STORE_FILES.matcher(key).matches()) {
             return Optional.empty();
         }
+        if (value.isEmpty()
+                && !key.matches("[\\w.-]+")
+                && Safeguards.names().stream().anyMatch(name -> dotted.startsWith(name + "."))) {
+            return Optional.of("this line asks for protection, but has no value; put a plain = between key and value");
+        }
         Optional<String> meant = Safeguards.meant(dotted);
         if (meant.isPresent() && (!Safeguards.asks(meant.get(), value) || repeats(dotted, meant.get(), value))) {
             return Optional.empty();
@@ -65,11 +74,11 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
     }
 
     private boolean repeats(String dotted, String meant, String value) {
-        return !dotted.contains("listener.name.") && !Safeguards.isUnmet(meant, value, reader.peek(meant));
+        return !OF_LISTENER.matcher(dotted).matches() && !Safeguards.isUnmet(meant, value, reader.peek(meant));
     }
 
     private static String ofListener(String dotted) {
-        if (!dotted.matches("(.*\\.)?listeners?\\..*\\.(ssl|sasl)\\..*")) {
+        if (!OF_LISTENER.matcher(dotted).matches()) {
             return "";
         }
         return " For one listener, it follows listener.name.NAME. in lower case"
@@ -80,8 +89,8 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
         String bare = Safeguards.bare(value);
         if (dotted.equals("allow.plaintext.listener")) {
             boolean plain = ports.clients().stream().anyMatch(one -> one.protocol() == SecurityProtocol.PLAINTEXT);
-            return plain && (bare.equals("no") || bare.equals("false")) ? TLS_REMEDY : null;
-        } else if (!Safeguards.isOn(value) || dotted.equals("user") || isInEffect(dotted, value)) {
+            return plain && isNo(bare) ? TLS_REMEDY : null;
+        } else if (asksNothing(dotted, bare) || dotted.equals("user") || isInEffect(dotted, value)) {
             return null;
         } else if (ADDRESS.matcher(dotted).matches()) {
             return Safeguards.isEverywhere(bare)
@@ -103,12 +112,22 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
                 : null;
     }
 
+    private static boolean asksNothing(String dotted, String bare) {
+        return NEGATED.matcher(dotted).find()
+                ? !isNo(bare)
+                : !Safeguards.isOn(bare) || bare.contains("plaintext") && !bare.matches(".*(ssl|sasl).*");
+    }
+
+    private static boolean isNo(String bare) {
+        return bare.matches("no|false|off|0");
+    }
+
     /** True if the node has what the key asks for, by other keys or by a plug-in that reads this one. */
     private boolean isInEffect(String dotted, String value) {
         // These two keys of clients are common in the files of brokers.
         if (dotted.equals("security.protocol")) {
             String bare = Safeguards.bare(value);
-            return ports.offer(protocol ->
+            return ports.offerClients(protocol ->
                     (protocol.encrypted() || !bare.contains("ssl")) && (protocol.logsIn() || !bare.contains("sasl")));
         } else if (dotted.equals("sasl.mechanism")) {
             return ports.offer(SecurityProtocol::logsIn);

@@ -67,6 +67,9 @@ class IgnoredSecurityTest {
             PLAINTEXT | client.passwords=hunter2                        | --add-scram
             PLAINTEXT | tls.type=PEM                                    | ssl.keystore.location
             PLAINTEXT | enableTls=yes                                   | ssl.keystore.location
+            PLAINTEXT | disable.ssl=false                               | ssl.keystore.location
+            SSL       | ssl.client.auth\uFF1Drequired                   | a plain =
+            PLAINTEXT,CONTROL:SSL | controller.listener.names=CONTROL & listeners=OUTER://:1 & security.protocol=SSL | SASL_SSL
             PLAINTEXT | acl.enabled=true                                | authorizer.class.name
             PLAINTEXT | endpoints=SASL_SSL://:9092                      | endpoints
             PLAINTEXT | security.protocol=SASL_PLAINTEXT                | listener.security.protocol.map
@@ -109,6 +112,7 @@ class IgnoredSecurityTest {
     @CsvSource(delimiter = '|', textBlock = """
             PLAINTEXT | port=tcp://10.0.0.1:9092 & enable.kraft=yes & user=kafka & advertised.host.name=kafka
             PLAINTEXT | allow.plaintext.listener=yes & security.protocol=PLAINTEXT & tls.client.auth=none
+            PLAINTEXT | disable.ssl=true & security.protocol.map=A:PLAINTEXT & default.listener=OUTER
             PLAINTEXT | ssl.enabled=false & client.users= & acl.enabled="no" & host.name=0.0.0.0
             PLAINTEXT | ssl.client.auth=none & ssl.endpoint.identification.algorithm= & ssl.keystore.type=JKS
             PLAINTEXT | sasl.enabled.mechanisms=GSSAPI & sasl.mechanism.controller.protocol=GSSAPI & super.users=

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  */
 record StraySecurity(Map<String, String> environment, Map<String, String> properties, Optional<Path> root) {
     private static final String JAAS_PROPERTY = "java.security.auth.login.config";
+    private static final String JMX = "com.sun.management.jmxremote.";
     private static final Pattern JAAS_OPTION = Pattern.compile("login\\.config==?([^\\s\"']+)");
     private static final Pattern PREFIX = Pattern.compile("^((kafka|cfg|tidemark|broker|server)\\.)+");
 
@@ -67,7 +68,20 @@ record StraySecurity(Map<String, String> environment, Map<String, String> proper
                             + " ssl.keystore.location and give a listener TLS, or do not mount it"));
         }
         problems.addAll(ofJaas(file, logsIn));
+        problems.addAll(ofJmx());
         return problems;
+    }
+
+    /** Other images take the login of the JMX port from variables. */
+    private List<String> ofJmx() {
+        boolean open = properties.containsKey(JMX + "port") && "false".equals(properties.get(JMX + "authenticate"));
+        return environment.keySet().stream()
+                .filter(variable -> open && variable.matches("(KAFKA_)?JMX_(USER|PASS|AUTH|SSL).*"))
+                .filter(variable -> Safeguards.isOn(environment.get(variable)))
+                .map(variable -> "the variable " + variable
+                        + " would be ignored, and the JMX port would be open to everyone;" + " ask for a login with -D"
+                        + JMX + "authenticate=true in KAFKA_JMX_OPTS, or remove the variable")
+                .toList();
     }
 
     private static Optional<String> ignoredKey(ConfigReader file, String name, String value) {

@@ -88,6 +88,7 @@ class StartCheckTest {
             -Djava.security.auth.login.config=ROOT/server.jaas         | no listener has a login
             -Djava.security.auth.login.conf=ROOT/server.jaas           | into KAFKA_OPTS
             EXTRA_ARGS=-Djava.security.auth.login.config=ROOT/server.jaas | into KAFKA_OPTS
+            KAFKA_JMX_PASSWORD=hunter2 & -Dcom.sun.management.jmxremote.port=1 & -Dcom.sun.management.jmxremote.authenticate=false | KAFKA_JMX_OPTS
             -Dauthorizer.class.name=a.B                                | set KAFKA_AUTHORIZER_CLASS_NAME
             """)
     void containerRefusesWhatItWouldIgnore(String given, String remedy) throws IOException {
