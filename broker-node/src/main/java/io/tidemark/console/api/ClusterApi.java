@@ -10,7 +10,6 @@ import io.tidemark.console.cluster.Survey;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.BrokerState;
-import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.status.Diagnosis;
 import io.tidemark.quorum.status.Diagnosis.Line;
@@ -50,8 +49,7 @@ record ClusterApi(Sources sources) {
         List<TopicState> topics = user.topicsOf(user.image());
         Diagnosis diagnosis = new Diagnosis(user.image(), sources.absences(user, request), topics);
         List<Line> problems = new ArrayList<>(ofControllers(user));
-        List<Line> warnings =
-                new ArrayList<>(diagnosis.ofSettings(topic -> user.settings(ConfigResource.topic(topic))));
+        List<Line> warnings = new ArrayList<>(diagnosis.ofSettings(user::settings));
         problems.addAll(diagnosis.ofPartitions());
         if (user.seesCluster()) {
             problems.addAll(diagnosis.ofBrokers());

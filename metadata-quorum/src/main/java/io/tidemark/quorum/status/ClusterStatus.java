@@ -310,6 +310,9 @@ public record ClusterStatus(
     /** Returns what may become a problem, a sentence each. */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>(image == null ? List.of() : minIsrWarnings());
+        if (image != null) {
+            warnings.addAll(IdleSettings.warnings(image, any -> true));
+        }
         nodes.forEach(node -> node.warnings().forEach(warning -> warnings.add("node " + node.id() + ": " + warning)));
         return warnings;
     }

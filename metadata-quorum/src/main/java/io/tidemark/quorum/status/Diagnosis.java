@@ -4,6 +4,7 @@ import io.tidemark.model.metadata.Absences;
 import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Departure;
 import io.tidemark.model.metadata.DiskProblems;
 import io.tidemark.model.metadata.TopicState;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The sentences of {@code health} that follow from one image, about the topics that a reader may see. */
 public final class Diagnosis {
@@ -102,14 +104,16 @@ public final class Diagnosis {
                 .toList();
     }
 
-    /** @param readable accepts the topics whose settings the reader may see */
-    public List<Line> ofSettings(Predicate<String> readable) {
-        return topics.stream()
+    /** @param readable accepts the resources whose settings the reader may see */
+    public List<Line> ofSettings(Predicate<ConfigResource> readable) {
+        Stream<Line> ofMinIsr = topics.stream()
                 .flatMap(topic -> ClusterStatus.minIsrWarning(image, topic)
-                        .filter(text -> readable.test(topic.name()))
+                        .filter(text -> readable.test(ConfigResource.topic(topic.name())))
                         .map(text -> new Line(text, false, topic.name(), null, null))
-                        .stream())
-                .toList();
+                        .stream());
+        Stream<Line> idle =
+                IdleSettings.warnings(image, readable).stream().map(text -> new Line(text, false, null, null, null));
+        return Stream.concat(ofMinIsr, idle).toList();
     }
 
     /** Describes the reassignments in progress. */

@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each problem of a cluster is named, and a healthy cluster has none. */
 @Tag("core")
@@ -225,6 +227,36 @@ class ClusterStatusTest {
                 .containsExactly(
                         "topic orders has min.insync.replicas=2 and only 1 replica, all of which must be in sync"
                                 + " for a write with acks=all: add replicas or lower the value");
+    }
+
+    /** An empty first column is the cluster's default, and an empty last one means no warning. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+              | undo.retention.ms     | 1d      | 4 | '1d' is not a valid value
+              | undo.retention.ms     | 1000    | 3 | raise the level
+              | undo.retention.ms     | 1000    | 4 |
+            1 | undo.retention.ms     | 1000    | 4 | only the whole cluster
+              | balance.mode          | ON      | 4 | 'ON' is not a valid value
+              | balance.mode          | on      | 3 | raise the level
+            1 | log.dir.balance.enable | no     | 4 | for broker 1
+            1 | console.read.only     | true    | 4 | only from its file
+              | num.io.threads        | 8       | 4 | does not use
+              | some.plugin.secret    | hunter2 | 4 | no node knows the key
+              | log.preallocate       | true    | 4 | grow as they are written
+              | log.preallocate       | false   | 4 |
+              | max.connections       | 5       | 4 |
+            """)
+    void storedSettingWithoutEffectIsAWarning(String broker, String key, String value, int level, String words) {
+        ConfigResource owner = new ConfigResource(ConfigResource.Type.BROKER, broker == null ? "" : broker);
+        ClusterImage image = image().apply(
+                        2,
+                        entry(
+                                1,
+                                new MetadataRecord.LevelFinalized(level),
+                                new MetadataRecord.ConfigSet(owner, key, value)));
+        assertThat(ClusterStatus.of(List.of(answer(101, 101, image))).warnings())
+                .hasSize(words == null ? 0 : 1)
+                .allSatisfy(warning -> assertThat(warning).contains(key, words).doesNotContain("hunter2"));
     }
 
     private static MetadataEntry entry(long before, MetadataRecord... records) {
