@@ -304,11 +304,11 @@ state_of() {
 }
 
 require_free_port() {
-  if port_accepts "${host[$1]}" "${port[$1]}"; then
+  if port_is_taken "${host[$1]}" "${port[$1]}"; then
     die "port ${port[$1]} of node $1 (${role[$1]}) is in use by another process: stop it" \
       "(ss -ltnp 'sport = :${port[$1]}' shows it), or give node $1 another port in $inventory"
   fi
-  if [[ $(health_port "$1") -gt 0 ]] && port_accepts "${host[$1]}" "$(health_port "$1")"; then
+  if [[ $(health_port "$1") -gt 0 ]] && port_is_taken "${host[$1]}" "$(health_port "$1")"; then
     die "port $(health_port "$1") of node $1 (${role[$1]}, health and metrics) is in use by another process: stop it," \
       "or set ${role[$1]} health.port=PORT in $inventory"
   fi

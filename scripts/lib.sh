@@ -313,6 +313,14 @@ port_accepts() {
   (exec 3<>"/dev/tcp/$host/$2") 2>/dev/null
 }
 
+# Like port_accepts, but a broker's console first gets the line that makes it give way (io.tidemark.node.PortClaim).
+port_is_taken() {
+  local host=${1/#0.0.0.0/}
+  port_accepts "$1" "$2" || return 1
+  (exec 3<>"/dev/tcp/${host:-127.0.0.1}/$2" && printf '\ta Tidemark node needs this port\n' >&3 && read -r -t 10 -u 3 _) 2>/dev/null || true
+  port_accepts "$1" "$2"
+}
+
 # Runs "$@" every tenth of a second until it succeeds; fails after $1 seconds.
 wait_for() {
   local deadline=$((SECONDS + $1))

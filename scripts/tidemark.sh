@@ -90,7 +90,7 @@ standalone() {
   require_java
   require_class_path
   for taken in "$port" "$((port + 1))"; do
-    ! port_accepts 127.0.0.1 "$taken" \
+    ! port_is_taken 127.0.0.1 "$taken" \
       || die "port $taken is in use by another process: stop it" \
         "(ss -ltnp 'sport = :$taken' shows it), or choose another with --port"
   done

@@ -115,6 +115,7 @@ public final class HealthServer implements AutoCloseable {
                 ? new InetSocketAddress(config.port())
                 : new InetSocketAddress(InetAddress.getByName(config.host()), config.port());
         HealthGate gate = new HealthGate(config);
+        PortClaim.make(config.host(), config.port());
         HttpServer http;
         try {
             http = gate.bind(address);

@@ -6,6 +6,7 @@ import io.tidemark.broker.net.NetServer;
 import io.tidemark.config.Listener;
 import io.tidemark.config.Listeners;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.node.PortClaim;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ final class BoundListeners {
             throws IOException {
         Map<String, Integer> ports = new TreeMap<>();
         for (Listener listener : listeners.bound()) {
+            PortClaim.make(listener.host(), listener.port());
             int port = server.bind(
                     new ListenerSettings(
                             listener.name(), listener.host(), listener.port(), secured.of(listener.name())),

@@ -120,7 +120,7 @@ public final class Broker {
         parts.add(new Upkeep(broker, threads, jobs, storage.drives(), loops, health.clocks()));
         CoordinatorWiring coordinators =
                 parts.add(new CoordinatorWiring(broker, loops, quorum.link(), network, access));
-        parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
+        ConnectionLimits limits = parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new TelemetryWiring(broker));
@@ -130,6 +130,7 @@ public final class Broker {
         this.console = parts.add(new ConsoleWiring(
                 broker,
                 secured,
+                limits::allows,
                 () -> new Backend(
                         broker.id(),
                         broker.image(),

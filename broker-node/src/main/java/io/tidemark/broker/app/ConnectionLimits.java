@@ -29,8 +29,8 @@ final class ConnectionLimits implements Part {
     private final Consumer<ConnectionSettings> server;
     /** The configuration in the image that was published last. Used only by the thread that follows the metadata. */
     private Object seen;
-    /** Guarded by this. */
-    private ConnectionSettings current;
+    /** Written under the lock of this. */
+    private volatile ConnectionSettings current;
 
     /**
      * @param lookups resolves host names, which may block
@@ -43,6 +43,17 @@ final class ConnectionLimits implements Part {
         this.lookups = lookups;
         this.server = server;
         this.current = file;
+    }
+
+    /** The parts that start later find the limits of the first image. */
+    @Override
+    public void start() {
+        apply();
+    }
+
+    /** False if the address may have no connection at all. Does not block. */
+    boolean allows(InetAddress address) {
+        return current.maxFrom(address) > 0;
     }
 
     @Override

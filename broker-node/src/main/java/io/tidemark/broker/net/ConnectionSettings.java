@@ -40,7 +40,7 @@ public record ConnectionSettings(
         creationsPerListener = Map.copyOf(creationsPerListener);
     }
 
-    int maxFrom(InetAddress address) {
+    public int maxFrom(InetAddress address) {
         return perAddress.getOrDefault(address, maxPerAddress);
     }
 }

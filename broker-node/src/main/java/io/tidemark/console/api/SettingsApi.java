@@ -7,8 +7,9 @@ import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.Protection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.acl.AclOperation;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
@@ -26,14 +28,14 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 
 /** {@code settings} of a topic or a broker. */
 record SettingsApi(KafkaCalls kafka) {
-    /** @param source "topic", "broker", "cluster", "file" or "default" */
-    record Setting(String name, String value, boolean secret, String source, String about) {}
+    /**
+     * @param source "topic", "broker", "cluster", "file" or "default"
+     * @param risky true if a change of this topic's setting can lose records, and may need {@code confirm}
+     */
+    record Setting(String name, String value, boolean secret, String source, String about, boolean risky) {}
 
     /** A value of null returns the setting to its default. */
     record Change(String name, String value, String confirm) {}
-
-    /** A change of these can delete records at once. They are also the ones that users look for most. */
-    private static final Set<String> DESTRUCTIVE = Set.of("retention.ms", "retention.bytes", "cleanup.policy");
 
     Rows<Setting> ofTopic(User user, Request request) {
         user.needTopic(AclOperation.DESCRIBE_CONFIGS, request.path().get(1));
@@ -47,6 +49,49 @@ record SettingsApi(KafkaCalls kafka) {
     }
 
     private Rows<Setting> describe(User user, Request request, int broker, ConfigResource.Type type) {
+        List<DescribeConfigsResourceResult> rows = read(user, request, broker, type);
+        Map<String, String> now = values(rows);
+        Stream<Setting> settings = rows.stream()
+                .map(row -> new Setting(
+                        row.name(),
+                        row.value(),
+                        row.isSensitive(),
+                        source(row.configSource()),
+                        row.documentation(),
+                        type == ConfigResource.Type.TOPIC && RecordLoss.isPossible(row.name(), null, now)))
+                .sorted(Comparator.comparing((Setting one) -> one.source().equals("default"))
+                        .thenComparing(one -> !RecordLoss.RETENTION.contains(one.name()))
+                        .thenComparing(Setting::name));
+        if (type == ConfigResource.Type.TOPIC
+                && rows.stream().noneMatch(row -> row.name().equals(Protection.KEY))) {
+            // Kafka's tools see this key only where it is set.
+            settings = Stream.concat(
+                    Stream.of(new Setting(
+                            Protection.KEY, "false", false, "default", TopicKeys.documentation(Protection.KEY), false)),
+                    settings);
+        }
+        return Rows.matching(request, settings, Setting::name);
+    }
+
+    /** Returns the settings that apply to the topic of the request's path; none if the user may not read them. */
+    Map<String, String> current(User user, Request request) {
+        try {
+            return values(read(user, request, kafka.here(), ConfigResource.Type.TOPIC));
+        } catch (Refusal e) {
+            if (e.status() != 403) {
+                throw e;
+            }
+            return Map.of();
+        }
+    }
+
+    private static Map<String, String> values(List<DescribeConfigsResourceResult> rows) {
+        Map<String, String> values = new HashMap<>(Map.of(Protection.KEY, "false"));
+        rows.stream().filter(row -> row.value() != null).forEach(row -> values.put(row.name(), row.value()));
+        return values;
+    }
+
+    private List<DescribeConfigsResourceResult> read(User user, Request request, int broker, ConfigResource.Type type) {
         String name = TopicChanges.fitting(request.path().get(1));
         DescribeConfigsRequestData data = new DescribeConfigsRequestData()
                 .setIncludeDocumentation(true)
@@ -62,21 +107,7 @@ record SettingsApi(KafkaCalls kafka) {
                 .results()
                 .get(0);
         KafkaCalls.check("read the settings of " + name, result.errorCode(), result.errorMessage());
-        Stream<Setting> settings = result.configs().stream()
-                .map(row -> new Setting(
-                        row.name(), row.value(), row.isSensitive(), source(row.configSource()), row.documentation()))
-                .sorted(Comparator.comparing((Setting one) -> one.source().equals("default"))
-                        .thenComparing(one -> !DESTRUCTIVE.contains(one.name()))
-                        .thenComparing(Setting::name));
-        if (type == ConfigResource.Type.TOPIC
-                && result.configs().stream().noneMatch(row -> row.name().equals(Protection.KEY))) {
-            // Kafka's tools see this key only where it is set.
-            settings = Stream.concat(
-                    Stream.of(new Setting(
-                            Protection.KEY, "false", false, "default", TopicKeys.documentation(Protection.KEY))),
-                    settings);
-        }
-        return Rows.matching(request, settings, Setting::name);
+        return result.configs();
     }
 
     private static String source(byte id) {
@@ -94,8 +125,12 @@ record SettingsApi(KafkaCalls kafka) {
         Change change = request.json(Change.class);
         if (change.name() == null) {
             throw Refusal.badInput("the setting needs a name");
-        } else if (DESTRUCTIVE.contains(change.name())) {
-            Done.confirm(topic, change.confirm());
+        } else if (!topic.equals(change.confirm()) && RecordLoss.isPossible(change.name(), change.value(), Map.of())) {
+            // A user who may not change the topic learns that first.
+            user.needTopic(AclOperation.ALTER_CONFIGS, topic);
+            if (RecordLoss.isPossible(change.name(), change.value(), current(user, request))) {
+                Done.confirm(topic, change.confirm());
+            }
         }
         AlterConfigsResource resource = new AlterConfigsResource()
                 .setResourceType(ConfigResource.Type.TOPIC.id())

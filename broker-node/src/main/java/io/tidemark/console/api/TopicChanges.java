@@ -44,8 +44,12 @@ record TopicChanges(KafkaCalls kafka) {
     /** A number that is null has the cluster's default. */
     record NewTopic(String name, Integer partitions, Short replicas, Map<String, String> settings) {}
 
-    /** Without a partition, the key chooses one as in Kafka's Java producer. */
-    record NewRecord(Integer partition, String key, String value, Map<String, String> headers) {}
+    /**
+     * Without a partition, the key chooses one as in Kafka's Java producer.
+     *
+     * @param confirm repeats the topic's name, for a tombstone in a compacted topic
+     */
+    record NewRecord(Integer partition, String key, String value, Map<String, String> headers, String confirm) {}
 
     record Written(int partition, String offset) {}
 
@@ -89,6 +93,10 @@ record TopicChanges(KafkaCalls kafka) {
     Written write(User user, Request request) {
         TopicState topic = user.needTopic(AclOperation.WRITE, request.path().get(1));
         NewRecord wanted = request.json(NewRecord.class);
+        boolean tombstone = wanted.key() != null && wanted.value() == null && !Topic.isInternal(topic.name());
+        if (tombstone && RecordLoss.compacts(new SettingsApi(kafka).current(user, request))) {
+            Done.confirm(topic.name(), wanted.confirm());
+        }
         byte[] key = bytes(wanted.key());
         int hash = key == null ? ThreadLocalRandom.current().nextInt() : Utils.murmur2(key);
         int partition = Objects.requireNonNullElse(

@@ -30,25 +30,26 @@ final class BrowserConnection extends SimpleChannelInboundHandler<FullHttpReques
     private static final long PATIENCE_S = 30;
 
     private final Channel channel;
-    private final Site site;
     private final Optional<TlsEngines> tls;
+    private Site site;
     private Future<?> deadline;
     private boolean working;
 
-    BrowserConnection(Channel channel, Site site, Optional<TlsEngines> tls) {
+    BrowserConnection(Channel channel, Optional<TlsEngines> tls) {
         this.channel = channel;
-        this.site = site;
         this.tls = tls;
+        awaitBrowser();
+        channel.closeFuture().addListener(closed -> deadline.cancel(false));
     }
 
-    void install() {
+    /** Called before the first bytes are passed on. */
+    void serve(Site served) {
+        site = served;
         tls.ifPresent(engines -> channel.pipeline().addLast(new TlsStart(engines)));
         HttpDecoderConfig bounds = new HttpDecoderConfig()
                 .setMaxInitialLineLength(MOST_ADDRESS_BYTES)
                 .setMaxHeaderSize(MOST_HEADER_BYTES);
         channel.pipeline().addLast(new HttpServerCodec(bounds), new HttpObjectAggregator(MOST_BODY_BYTES, true), this);
-        awaitBrowser();
-        channel.closeFuture().addListener(closed -> deadline.cancel(false));
     }
 
     /** True while a request is being answered. */

@@ -14,36 +14,54 @@ import io.tidemark.config.ConsoleConfig;
 import io.tidemark.config.HostPort;
 import io.tidemark.node.Threads;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Listens for browsers on an event loop of its own. The rest of the console is loaded when the first one connects. */
 public final class HttpPort implements AutoCloseable {
     public static final int MOST_CONNECTIONS = 128;
+
+    private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
 
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, Threads.daemon("console"), NetServer.transport());
     private final ConsoleConfig config;
     private final Optional<TlsEngines> tls;
     private final Function<Request, CompletableFuture<Response>> api;
+    private final Predicate<InetAddress> allowed;
+    private final Channel listening;
     private final int port;
 
     // Confined to the event loop.
     private final Map<Channel, BrowserConnection> open = new LinkedHashMap<>();
     private Site site;
 
-    /** @param api is called on the event loop, and must not block */
-    public HttpPort(ConsoleConfig config, Optional<TlsEngines> tls, Function<Request, CompletableFuture<Response>> api)
+    /**
+     * Both functions are called on the event loop, and must not block.
+     *
+     * @param allowed accepts the addresses that may connect to the broker
+     */
+    public HttpPort(
+            ConsoleConfig config,
+            Optional<TlsEngines> tls,
+            Predicate<InetAddress> allowed,
+            Function<Request, CompletableFuture<Response>> api)
             throws IOException {
         this.config = config;
         this.tls = tls;
         this.api = api;
+        this.allowed = allowed;
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channel(NetServer.serverChannel())
@@ -65,7 +83,13 @@ public final class HttpPort implements AutoCloseable {
                     + Objects.requireNonNullElse(bound.cause().getMessage(), "the host is unknown")
                     + "); set console.host or console.port, or console.port=-1 for no console");
         }
-        this.port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+        this.listening = bound.channel();
+        this.port = ((InetSocketAddress) listening.localAddress()).getPort();
+    }
+
+    /** False once the port has given way to a node. */
+    public boolean isOpen() {
+        return listening.isOpen();
     }
 
     public int port() {
@@ -74,9 +98,18 @@ public final class HttpPort implements AutoCloseable {
 
     /** The oldest idle connection makes room, so silent ones cannot lock users out. */
     private void accept(Channel channel) {
-        site = site == null ? new Site(config.allowedHosts(), api) : site;
-        BrowserConnection connection = new BrowserConnection(channel, site, tls);
-        connection.install();
+        Runnable giveWay = () -> giveWay(channel.parent());
+        Doorway doorway = new Doorway(channel, allowed, config.required() ? null : giveWay);
+        if (!doorway.admits()) {
+            channel.close();
+            return;
+        }
+        BrowserConnection connection = new BrowserConnection(channel, tls);
+        // Loading the pages takes seconds on a busy machine, and a node that claims the port must not wait for that.
+        doorway.install(channel, () -> {
+            site = site == null ? new Site(config.allowedHosts(), api) : site;
+            connection.serve(site);
+        });
         open.put(channel, connection);
         channel.closeFuture().addListener(closed -> open.remove(channel));
         if (open.size() > MOST_CONNECTIONS) {
@@ -84,6 +117,16 @@ public final class HttpPort implements AutoCloseable {
             open.remove(idle);
             idle.close();
         }
+    }
+
+    /** The end of its connection tells the node that the port is free. Java's selector frees it only in the next turn. */
+    private void giveWay(Channel server) {
+        LOG.warn(
+                "the console closes its port {}, because a node on this machine needs it; set console.port",
+                config.port());
+        server.close()
+                .addListener(closed -> loop.schedule(
+                        () -> List.copyOf(open.keySet()).forEach(Channel::close), 1, TimeUnit.MILLISECONDS));
     }
 
     @Override

@@ -52,6 +52,32 @@ class ConsoleApiTest {
     }
 
     @Test
+    void changeThatCanLoseRecordsNeedsTheName() throws Exception {
+        console.call("POST", "topics", "{'name':'keys','settings':{'cleanup.policy':'compact'}}")
+                .ok();
+        cluster.brokers.awaitSameMetadata();
+        String path = "topics/keys/settings";
+        console.call("POST", path, "{'name':'deletion.protection','value':'true'}")
+                .ok();
+        console.call("POST", path, "{'name':'min.compaction.lag.ms','value':'60000'}")
+                .ok();
+        cluster.brokers.awaitSameMetadata();
+        for (String change : List.of(
+                "'name':'deletion.protection'",
+                "'name':'min.compaction.lag.ms','value':'1'",
+                "'name':'unclean.leader.election.enable','value':'true'",
+                "'name':'unclean.recovery.strategy','value':'aggressive'",
+                "'name':'undo.retention.ms','value':'0'")) {
+            assertThat(console.call("POST", path, "{" + change + "}").text()).contains("repeat the name keys");
+            console.call("POST", path, "{" + change + ",'confirm':'keys'}").ok();
+        }
+        assertThat(console.call("POST", "topics/keys/records", "{'key':'k'}").text())
+                .contains("repeat the name keys");
+        console.call("POST", "topics/keys/records", "{'key':'k','confirm':'keys'}")
+                .ok();
+    }
+
+    @Test
     void pagesHaveEachRecordOnceInTheOrderOfTime() throws Exception {
         assertThat(texts(console.records("orders", "from=start"), "/key/text"))
                 .isEqualTo(QueueClients.numbers(4_500, 5_000));

@@ -2,13 +2,9 @@ package io.tidemark.broker.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.Closer;
 import io.tidemark.broker.net.RawClient;
-import io.tidemark.config.BrokerConfig;
-import io.tidemark.config.ConfigReader;
-import io.tidemark.config.ConsoleConfig;
 import io.tidemark.console.http.HttpPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -16,9 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -128,33 +122,5 @@ class ConsoleGuardsTest {
                             .doesNotContainPattern(
                                     "\\beval\\b|new Function|document\\.cookie|https?://(?!www.w3.org/2000/svg)"));
         }
-    }
-
-    @Test
-    void takenPortStopsABrokerOnlyIfItsFileNamesIt(@TempDir Path root) throws IOException {
-        Map<String, String> keys = new HashMap<>(Map.of(
-                "node.id",
-                "1",
-                "process.roles",
-                "broker",
-                "log.dirs",
-                root.toString(),
-                "controller.quorum.voters",
-                "2@127.0.0.1:1",
-                "listeners",
-                "PLAINTEXT://127.0.0.1:" + (port - ConsoleConfig.DISTANCE)));
-        assertThat(started(keys).address()).isNull();
-        keys.put("console.port", String.valueOf(port));
-        assertThatThrownBy(() -> started(keys)).hasMessageContainingAll("127.0.0.1:" + port, "console.port");
-    }
-
-    private static ConsoleWiring started(Map<String, String> keys) throws IOException {
-        BrokerConfig config = BrokerConfig.from(new ConfigReader("test", keys));
-        ConsoleWiring part = new ConsoleWiring(
-                new BrokerContext(config, null, null, null, null, null),
-                new SecuredListeners(config.listeners(), config.security(), Optional.empty(), null, null),
-                null);
-        part.start();
-        return part;
     }
 }

@@ -185,6 +185,17 @@ class ConsoleInBrowserTest {
                 .click("Edit")
                 .type("value", "2h\n")
                 .shows("7200000", "2 h");
+        browser.open("topics/notes/settings?q=unclean.leader")
+                .shows("unclean.leader.election.enable")
+                .click("Edit")
+                .type("value", "true")
+                .type("confirm", "notes\n")
+                .shows("notes has unclean.leader.election.enable=true");
+        browser.click("Write record")
+                .type("key", "k")
+                .click(By.name("tombstone"))
+                .type("confirm", "notes\n")
+                .shows("wrote offset");
         browser.click("Delete").type("confirm", "notes\n").shows("deleted the topic notes");
         assertThat(cluster.brokers.image().topic("notes")).isNull();
         browser.shows("Deleted topics").click("Restore").type("name", "notes\n").shows("restored the topic notes");

@@ -11,6 +11,7 @@ import io.tidemark.node.HealthServer;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.OtherClusterException;
+import io.tidemark.node.PortClaim;
 import io.tidemark.quorum.core.BalanceSchedule;
 import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.quorum.ratis.CoreDecisions;
@@ -90,6 +91,7 @@ public final class ControllerNode implements AutoCloseable {
         directory.restrict(config.security());
         Optional<NodeIdentity> identity = NodeIdentity.ofNode(config.security(), config.nodeId(), config.roles());
         try {
+            PortClaim.make(config.bindHost(), config.self().port());
             QuorumServer server = serve(config, directory, identity, fatal);
             if (health != null) {
                 ControllerHealth told = new ControllerHealth(server, directory.path());

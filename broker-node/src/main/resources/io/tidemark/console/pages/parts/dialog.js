@@ -24,16 +24,27 @@ export function Action({ label, kind, ...form }) {
   );
 }
 
-/** `act` receives the fields and returns a message. With `confirm`, the user must type that name. */
+/**
+ * `act` receives the fields and returns a message. With `confirm`, the user must type that name; with `confirmIf`,
+ * only while the checkbox of that name is checked.
+ */
 function Form(given) {
   // The row behind the dialog may become another one with the next poll.
-  const { title, verb, confirm, act, children } = useRef(given).current;
+  const { title, verb, confirm, confirmIf, act, children } = useRef(given).current;
   const [state, setState] = useState({});
   const [typed, setTyped] = useState("");
+  const [needed, setNeeded] = useState(!confirmIf);
   const { tell } = useContext(Session);
   const own = useRef();
   const close = () => own.current?.closest("dialog").close();
-  const asks = confirm != null;
+  const asks = confirm != null && needed;
+
+  function changed({ target }) {
+    if (target.name === confirmIf) {
+      setNeeded(target.checked);
+      setTyped("");
+    }
+  }
 
   async function submit(fields) {
     setState({ busy: true });
@@ -47,7 +58,7 @@ function Form(given) {
 
   return h(
     "form",
-    { ref: own, onSubmit: submits(submit) },
+    { ref: own, onSubmit: submits(submit), onChange: changed },
     h("h2", null, title),
     children,
     asks &&

@@ -5,8 +5,6 @@ import { Badge, Card, Field, Filter, Notice, loaded } from "../parts/frame.js";
 import { Table, paging } from "../parts/table.js";
 import { UNKNOWN, bytes, duration } from "../parts/words.js";
 
-const DESTRUCTIVE = ["retention.ms", "retention.bytes", "cleanup.policy"];
-
 function shownValue({ name, value, secret }) {
   const amount = Number(value);
   const endless = amount > 9e18 || (amount === -1 && name.startsWith("retention."));
@@ -27,7 +25,6 @@ function stored(name, text) {
 }
 
 function Edit({ path, topic, setting }) {
-  const destructive = DESTRUCTIVE.includes(setting.name);
   const act = async ({ value, reset, confirm }) =>
     (
       await change("POST", path, {
@@ -38,7 +35,7 @@ function Edit({ path, topic, setting }) {
     ).message;
   return h(
     Action,
-    { label: "Edit", kind: "quiet", title: setting.name, verb: "Save", confirm: destructive ? topic : null, act },
+    { label: "Edit", kind: "quiet", title: setting.name, verb: "Save", confirm: setting.risky ? topic : null, act },
     h(Field, {
       label: setting.name.endsWith(".ms") ? "Milliseconds, or a time such as 30min, 12h or 7d" : "Value",
       name: "value",
@@ -47,7 +44,7 @@ function Edit({ path, topic, setting }) {
     }),
     setting.source === "topic" &&
       h("label.check", null, h("input", { type: "checkbox", name: "reset" }), "Use the cluster's default instead"),
-    destructive && h(Notice, null, "A change of this setting can delete records at once."),
+    setting.risky && h(Notice, null, "A change of this setting can lose records."),
   );
 }
 

@@ -26,12 +26,13 @@ const TABS = new Map([
 ]);
 
 function WriteRecord({ topic }) {
-  async function act({ partition, key, value, headers, tombstone }) {
+  async function act({ partition, key, value, headers, tombstone, confirm }) {
     const record = {
       partition: optionalNumber(partition),
       key: key || null,
       value: tombstone ? null : value,
       headers: pairs(headers),
+      confirm,
     };
     const written = await change("POST", ["topics", topic, "records"], record);
     return `wrote offset ${written.offset} of ${topic}-${written.partition}`;
@@ -39,7 +40,14 @@ function WriteRecord({ topic }) {
 
   return h(
     Action,
-    { label: "Write record", title: `Write a record to ${topic}`, verb: "Write", act },
+    {
+      label: "Write record",
+      title: `Write a record to ${topic}`,
+      verb: "Write",
+      confirm: topic,
+      confirmIf: "tombstone",
+      act,
+    },
     h(
       "div.fields",
       null,

@@ -1,0 +1,79 @@
+package io.tidemark.console.api;
+
+import com.google.common.primitives.Doubles;
+import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.Protection;
+import java.util.Map;
+import java.util.Set;
+
+/** Decides which changes of a topic's settings can lose records, so that the console asks for the topic's name. */
+final class RecordLoss {
+    /** Every change of these asks. They are also the ones that users look for most. */
+    static final Set<String> RETENTION = Set.of("retention.ms", "retention.bytes", "cleanup.policy");
+
+    /** The value with which each of these keys loses nothing. */
+    private static final Map<String, String> SAFE = Map.of(
+            "unclean.leader.election.enable",
+            "false",
+            "unclean.recovery.strategy",
+            "none",
+            // Retention follows the timestamps, and a producer's may be old.
+            "message.timestamp.type",
+            "LogAppendTime",
+            // Without it, the dead letters for this topic are dropped.
+            "errors.deadletterqueue.group.enable",
+            "true",
+            Protection.KEY,
+            "true");
+
+    private static final Set<String> LOWER_LOSES = Set.of(
+            Deletion.RETENTION,
+            "min.insync.replicas",
+            "delete.retention.ms",
+            "min.compaction.lag.ms",
+            "max.compaction.lag.ms",
+            "min.cleanable.dirty.ratio");
+    private static final Set<String> HIGHER_LOSES =
+            Set.of("flush.messages", "flush.ms", "message.timestamp.before.max.ms");
+
+    /** Compaction and a limit of size spare the active segment, so closing it earlier gives its records to them. */
+    private static final Set<String> OF_SEGMENTS =
+            Set.of("segment.ms", "segment.bytes", "internal.segment.bytes", "segment.jitter.ms");
+
+    private RecordLoss() {}
+
+    /**
+     * True if the change can lose records, at once or at a later failure.
+     *
+     * @param wanted null if the topic returns to the default, which may differ from broker to broker
+     * @param now the settings that apply; a missing one may have any value
+     */
+    static boolean isPossible(String key, String wanted, Map<String, String> now) {
+        String value = wanted == null ? null : wanted.strip();
+        if (RETENTION.contains(key)) {
+            return true;
+        } else if (SAFE.containsKey(key)) {
+            // Protection has no default but false, so only a protected topic can lose it.
+            boolean unprotected = key.equals(Protection.KEY) && "false".equals(now.get(key));
+            return !unprotected && !SAFE.get(key).equalsIgnoreCase(value);
+        } else if (OF_SEGMENTS.contains(key)) {
+            boolean trimmed =
+                    compacts(now) || !now.getOrDefault("retention.bytes", "").startsWith("-");
+            return trimmed && mayMove(now.get(key), value, key.equals("segment.jitter.ms") ? 1 : -1);
+        }
+        return LOWER_LOSES.contains(key) && mayMove(now.get(key), value, -1)
+                || HIGHER_LOSES.contains(key) && mayMove(now.get(key), value, 1);
+    }
+
+    /** True if the topic may be compacted, so that a record without a value deletes those with its key. */
+    static boolean compacts(Map<String, String> now) {
+        return now.getOrDefault("cleanup.policy", "compact").contains("compact");
+    }
+
+    /** @param direction 1 for up, -1 for down */
+    private static boolean mayMove(String from, String to, int direction) {
+        Double before = from == null ? null : Doubles.tryParse(from);
+        Double after = to == null ? null : Doubles.tryParse(to);
+        return before == null || after == null || Math.signum(after - before) == direction;
+    }
+}
