@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.slf4j.Logger;
@@ -32,6 +33,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A call is sent only to a controller that has proved to be the active one. While none is known, all calls wait for
  * one common search, so that a hundred waiting calls load a quorum without a leader no more than one.
+ *
+ * <p>A call does not time out while its controller goes on answering other requests as the active one. Its commit is only
+ * slow then, and neither a retry nor a search would make it quicker.
  */
 final class CommandSender implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CommandSender.class);
@@ -47,11 +51,18 @@ final class CommandSender implements AutoCloseable {
     private final List<Call> waiting = new ArrayList<>();
     /** True while a search is under way. Used on {@link #thread} only. */
     private boolean searching;
+    /** Controllers asked since a search last succeeded. Used on {@link #thread} only. */
+    private long probes;
 
     /** Sends single requests to single controllers. */
     interface Caller extends AutoCloseable {
-        /** Sends a command under a call id. A controller executes each call at most once. */
-        CompletableFuture<RaftClientReply> write(QuorumVoter to, long callId, byte[] command);
+        /**
+         * Sends a command under a call id. A controller executes each call at most once.
+         *
+         * @param waitLonger asked at each timeout, on any thread; if it returns true, the timeout begins again
+         */
+        CompletableFuture<RaftClientReply> write(
+                QuorumVoter to, long callId, byte[] command, BooleanSupplier waitLonger);
 
         /**
          * Asks a controller whether it is the active one. Only the active controller answers without an error; it does
@@ -100,6 +111,7 @@ final class CommandSender implements AutoCloseable {
             return;
         }
         QuorumVoter to = leader.current();
+        long delayMs = RetryDelay.ms(RETRY_MS, probes++);
         caller.probe(to).whenComplete((reply, failure) -> {
             Throwable problem = failure != null ? failure : reply.getException();
             if (problem == null) {
@@ -107,13 +119,14 @@ final class CommandSender implements AutoCloseable {
                 step(this::found, 0);
             } else {
                 leader.failed(to, problem);
-                step(this::search, RETRY_MS);
+                step(this::search, delayMs);
             }
         });
     }
 
     private void found() {
         searching = false;
+        probes = 0;
         List<Call> found = List.copyOf(waiting);
         waiting.clear();
         found.forEach(call -> next(call, call::start, 0));
@@ -161,6 +174,7 @@ final class CommandSender implements AutoCloseable {
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.requestTimeoutMs());
         private long callId = QuorumCaller.newCall();
         private int voids;
+        private int attempts;
 
         Call(QuorumCommand command, boolean once) {
             this.kind = command.getClass().getSimpleName();
@@ -187,7 +201,10 @@ final class CommandSender implements AutoCloseable {
 
         private void send() {
             QuorumVoter to = leader.current();
-            caller.write(to, callId, bytes).whenComplete((reply, failure) -> {
+            BooleanSupplier stillActive = leader.watch(to);
+            BooleanSupplier waitLonger = () -> !expired() && stillActive.getAsBoolean();
+            long delayMs = RetryDelay.ms(RETRY_MS, attempts++);
+            caller.write(to, callId, bytes, waitLonger).whenComplete((reply, failure) -> {
                 Optional<Answer> answer = failure != null ? Optional.empty() : answerIn(reply);
                 if (answer.isPresent()) {
                     leader.confirm(to);
@@ -199,7 +216,7 @@ final class CommandSender implements AutoCloseable {
                 if (once) {
                     unknown(problem);
                 } else {
-                    next(this, this::start, RETRY_MS);
+                    next(this, this::start, delayMs);
                 }
             });
         }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -22,14 +23,14 @@ import org.slf4j.LoggerFactory;
  * them (B5). One is sent at every interval, even if earlier ones are unanswered: a slow controller must hear from this
  * broker as often as a fast one. While the current controller does not answer, the other controllers are asked, too,
  * one at each interval.
+ *
+ * <p>A heartbeat that fails is retried soon, to find the next active controller. Only one retry is under way at a time.
+ * Otherwise every interval would add a chain of retries, and these would keep a busy controller from recovering.
  */
 final class HeartbeatSender implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSender.class);
 
-    /**
-     * An unanswered heartbeat counts as lost after this many intervals, and its connection is closed and reopened. On a
-     * busy machine a new connection costs more than a late answer.
-     */
+    /** An unanswered heartbeat usually counts as lost after this many intervals. */
     private static final int LOST_AFTER = 10;
 
     private final int intervalMs;
@@ -46,6 +47,10 @@ final class HeartbeatSender implements AutoCloseable {
 
     private int othersAsked;
     private boolean failing;
+    /** True from the time at which a retry is scheduled until it has ended. */
+    private boolean retrying;
+    /** Retries since the last answer. */
+    private long retries;
 
     HeartbeatSender(
             LinkSettings settings,
@@ -79,7 +84,14 @@ final class HeartbeatSender implements AutoCloseable {
     }
 
     private void beat() {
-        sendTo(leader.current());
+        sendTo(leader.current(), false);
+    }
+
+    private void retry(long delayMs) {
+        if (!retrying) {
+            retrying = true;
+            run(() -> retrying = sendTo(leader.current(), true), delayMs);
+        }
     }
 
     /**
@@ -91,24 +103,30 @@ final class HeartbeatSender implements AutoCloseable {
                 leader.voters().stream().filter(voter -> !voter.equals(silent)).toList();
         if (!others.isEmpty()) {
             report(silent, "no answer within " + intervalMs + " ms");
-            sendTo(others.get(othersAsked++ % others.size()));
+            sendTo(others.get(othersAsked++ % others.size()), false);
         }
     }
 
-    private void sendTo(QuorumVoter to) {
+    /** Returns true if a heartbeat was sent. */
+    private boolean sendTo(QuorumVoter to, boolean retry) {
         try {
             Heartbeat heartbeat = source.get();
             if (heartbeat != null) {
                 MonoTime sent = MonoClock.SYSTEM.now();
                 caller.readFromLeader(to, QueryCodec.encode(heartbeat))
-                        .whenComplete((reply, failure) -> run(() -> answered(to, sent, reply, failure), 0));
+                        .whenComplete((reply, failure) -> run(() -> answered(to, sent, retry, reply, failure), 0));
+                return true;
             }
         } catch (RuntimeException e) {
             LOG.error("cannot send a heartbeat", e);
         }
+        return false;
     }
 
-    private void answered(QuorumVoter from, MonoTime sent, RaftClientReply reply, Throwable failure) {
+    private void answered(QuorumVoter from, MonoTime sent, boolean retry, RaftClientReply reply, Throwable failure) {
+        if (retry) {
+            retrying = false;
+        }
         boolean outdated = sent.compareTo(answered) < 0;
         Throwable problem = failure != null ? failure : reply.getException();
         if (problem != null) {
@@ -122,6 +140,7 @@ final class HeartbeatSender implements AutoCloseable {
                     QueryCodec.decodeHeartbeat(reply.getMessage().getContent().toByteArray());
             if (!outdated) {
                 answered = sent;
+                retries = 0;
                 silence.answered();
                 leader.confirm(from);
             }
@@ -136,11 +155,16 @@ final class HeartbeatSender implements AutoCloseable {
     }
 
     private void failed(QuorumVoter from, Throwable problem) {
-        QuorumVoter before = leader.current();
-        if (from.equals(before)) {
+        if (problem instanceof TimeoutException) {
+            // A slow controller must go on receiving heartbeats, and askAnother finds its successor.
+            report(from, problem.getMessage());
+            return;
+        }
+        boolean current = from.equals(leader.current());
+        leader.failed(from, problem);
+        if (current) {
             report(from, problem.toString());
-            leader.failed(from, problem);
-            run(this::beat, retryMs);
+            retry(RetryDelay.ms(retryMs, retries++));
         } else if (failing && leader.corrected(problem)) {
             run(this::beat, 0);
         }

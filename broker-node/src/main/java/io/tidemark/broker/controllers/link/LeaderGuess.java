@@ -5,6 +5,8 @@ import java.net.ConnectException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 
 /**
@@ -15,6 +17,8 @@ final class LeaderGuess {
     private List<QuorumVoter> voters;
     private int current;
     private boolean confirmed;
+    /** How often a controller has answered as the active one. */
+    private long confirmations;
     /** Ids of controllers whose port has refused a connection since the active controller answered last. */
     private final Set<Integer> absent = new HashSet<>();
 
@@ -65,7 +69,23 @@ final class LeaderGuess {
         if (place >= 0) {
             current = place;
             confirmed = true;
+            confirmations++;
         }
+    }
+
+    /**
+     * Returns a check that is true if {@code voter} is the current controller, and has answered as the active one since
+     * the previous check, or since this call.
+     */
+    synchronized BooleanSupplier watch(QuorumVoter voter) {
+        AtomicLong seen = new AtomicLong(confirmations);
+        return () -> confirmedAgain(voter, seen);
+    }
+
+    private synchronized boolean confirmedAgain(QuorumVoter voter, AtomicLong seen) {
+        return seen.getAndSet(confirmations) != confirmations
+                && confirmed
+                && current().equals(voter);
     }
 
     /**

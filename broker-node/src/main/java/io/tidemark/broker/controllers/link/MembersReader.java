@@ -24,8 +24,7 @@ import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 
 /**
  * Asks the active controller for the members of the quorum, and tries one controller after another until it is found.
- * Uses its own connections: a query to a controller that is not the leader fails all other requests on the same
- * connection.
+ * Uses its own connections, so that its queries delay no command and no heartbeat.
  */
 final class MembersReader implements AutoCloseable {
     /** The query fails if no active controller answers within this time. */

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -78,7 +79,8 @@ class CommandSenderTest {
         private final BlockingQueue<Asked> writes = new LinkedBlockingQueue<>();
 
         @Override
-        public CompletableFuture<RaftClientReply> write(QuorumVoter to, long callId, byte[] command) {
+        public CompletableFuture<RaftClientReply> write(
+                QuorumVoter to, long callId, byte[] command, BooleanSupplier waitLonger) {
             return ask(writes, to, callId);
         }
 

@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Test;
 class QuorumCallerTest {
     private static final int PATIENCE_S = 60;
 
-    /**
-     * gRPC takes seconds to close a connection to a hung process; heartbeats that waited for that came too late (B5).
-     */
+    /** A timeout leaves the connection open, and nothing waits for it (B5). */
     @Test
     void hungControllerDoesNotDelayRequestsToOthers() throws Exception {
         try (StandingStill paused = new StandingStill();
@@ -38,9 +36,7 @@ class QuorumCallerTest {
                 CompletableFuture<?> next = caller.readFromLeader(voters.get(1), new byte[0]);
                 other.met().get(PATIENCE_S, TimeUnit.SECONDS);
 
-                assertThat(paused.left())
-                        .as("the connection is still being given up")
-                        .isNotDone();
+                assertThat(paused.left()).as("the connection is kept").isNotDone();
                 assertThat(next).as("nobody answers").isNotCompleted();
             }
         }
