@@ -14,13 +14,14 @@ import java.util.TreeMap;
 /**
  * Finds out that the process of a broker is gone, from an idle connection to the inter-broker listener of every
  * unfenced broker (B5). A kernel refuses connections to a process that is gone, and accepts them for one that is only
- * paused. So a refusal together with silence is a death, and everything else is left to the session timer.
+ * paused. But a firewall refuses them, too. So a refusal shows a death only together with silence and the end of a
+ * connection, and everything else is left to the session timer.
  *
  * <pre>
  * state     event                                    next
  * Trying    connected                                Open
- * Trying    refused                                  Lost as of now, with this as its first refusal
- * Trying    failed (timeout, unreachable)            Trying, again after a second
+ * Trying    refused, failed (timeout, unreachable)   Trying, again after a second
+ * Trying    refused, and it has hung up              Lost as of now, with this as its first refusal
  * Open      closed                                   Lost as of now, connect at once
  * Lost      connected                                Open: undecided
  * Lost      refused                                  Lost, one refusal more, again after 100 ms
@@ -32,17 +33,20 @@ import java.util.TreeMap;
  * Lost      two refusals, and it alone has hung up   Gone: fence it
  * Doubted   connected                                Open
  * Doubted   refused, failed                          Doubted, again after a second
+ * Doubted   refused, and it has hung up              Lost as of now, with this as its first refusal
  * Gone      heartbeat                                Doubted
  * any       fenced, other incarnation or endpoint    forgotten
  * </pre>
  *
  * The first heartbeat after a loss may have been on its way when the process died, and so may others that had queued up
  * at a busy controller. Two heartbeats at their usual interval come from a live process behind a firewall that refuses
- * connections. In Trying and Doubted, only the session timer notices a death.
+ * connections.
  *
- * <p>A broker has hung up if the connection with its heartbeats has ended since the last of them. If it also refuses
- * connections, both directions have failed, so no further heartbeat is awaited. That does not hold if several brokers have
- * hung up: the fault may then be near this controller.
+ * <p>The connection with the broker's heartbeats is the second witness ({@link Line}). The kernel ends it when the process
+ * dies, so no broker is gone while it is open, or before it has carried a heartbeat. A broker has hung up if it has ended
+ * abruptly. If the idle connection has ended too, both directions have failed, so no further heartbeat is awaited. If no
+ * idle connection stood, as behind a firewall, the broker gets two intervals to connect again. A hang-up counts for nothing
+ * if several brokers have hung up: the fault may then be near this controller.
  *
  * <p>Not thread-safe; its owner serializes the calls. Times are monotonic.
  */
@@ -56,6 +60,10 @@ public final class ProcessWatch {
     static final long SLOW_RETRY_MS = 1_000;
 
     private static final int REFUSALS = 2;
+    private static final String REFUSES = "refuses connections";
+
+    /** A silence that never suffices, milliseconds. */
+    private static final long NEVER = Long.MAX_VALUE / 4;
 
     /** What the caller has to do about the connections of brokers. */
     public sealed interface Order {
@@ -82,6 +90,15 @@ public final class ProcessWatch {
         CLOSED,
         /** Bytes arrived on an open connection. */
         ANSWERED
+    }
+
+    /** The state of the connection that has carried a broker's last heartbeat. */
+    public enum Line {
+        OPEN,
+        /** It has ended in order, or the transport does not tell. */
+        CLOSED,
+        /** It has ended abruptly. */
+        HUNG_UP
     }
 
     private sealed interface State {
@@ -112,7 +129,11 @@ public final class ProcessWatch {
         State state = new State.Trying("not connected yet");
         boolean attemptUnderWay;
         boolean mustAsk;
-        boolean hungUp;
+        /** Null until the broker is heard. */
+        Line line;
+        /** In the state Lost: true if it began with the end of an idle connection. */
+        boolean stood;
+
         MonoTime lastAttempt;
         MonoTime nextAttempt;
 
@@ -123,8 +144,12 @@ public final class ProcessWatch {
             this.nextAttempt = now;
         }
 
+        boolean hungUp() {
+            return line == Line.HUNG_UP;
+        }
+
         long retryMs() {
-            return hungUp ? QUICK_RETRY_MS : RETRY_MS;
+            return hungUp() && stood ? QUICK_RETRY_MS : RETRY_MS;
         }
 
         void retry(MonoTime at) {
@@ -193,8 +218,11 @@ public final class ProcessWatch {
     }
 
     private long silenceMs(Watched one, State.Lost lost) {
-        if (one.hungUp && watched.values().stream().noneMatch(other -> other != one && other.hungUp)) {
-            return 0;
+        if (one.hungUp() && watched.values().stream().noneMatch(other -> other != one && other.hungUp())) {
+            return one.stood ? 0 : 2 * intervalMs;
+        }
+        if (!one.stood || one.line == null || one.line == Line.OPEN) {
+            return NEVER;
         }
         return lost.heard() != null ? 2 * intervalMs : intervalMs;
     }
@@ -202,7 +230,9 @@ public final class ProcessWatch {
     private void forgiveLateness(MonoTime now) {
         if (now.since(lastStep) - tickMs > patienceMs) {
             for (Watched one : watched.values()) {
-                one.hungUp = false;
+                if (one.hungUp()) {
+                    one.line = Line.CLOSED;
+                }
                 if (one.state instanceof State.Lost lost) {
                     one.state = new State.Lost(now, lost.heard() == null ? null : now, 0);
                 } else if (one.state instanceof State.Open open && open.asked() != null) {
@@ -276,6 +306,7 @@ public final class ProcessWatch {
             case CLOSED -> {
                 if (one.state instanceof State.Open) {
                     one.state = new State.Lost(now, null, 0);
+                    one.stood = true;
                     // At once, but not right after the last attempt: a listener that accepts and closes must not cause
                     // a busy loop.
                     one.retry(later(now, one.lastAttempt.plus(one.retryMs())));
@@ -290,26 +321,33 @@ public final class ProcessWatch {
     }
 
     private static void refused(Watched one, MonoTime now) {
-        if (one.state instanceof State.Trying) {
+        if (isUnreached(one) && one.hungUp()) {
             one.state = new State.Lost(now, null, 1);
+            one.stood = false;
+        } else if (one.state instanceof State.Trying) {
+            one.state = new State.Trying(REFUSES);
         } else if (one.state instanceof State.Lost lost) {
             one.state = new State.Lost(lost.since(), lost.heard(), lost.refusals() + 1);
         }
         one.retry(now.plus(one.state instanceof State.Lost ? one.retryMs() : SLOW_RETRY_MS));
     }
 
+    private static boolean isUnreached(Watched one) {
+        return one.state instanceof State.Trying || one.state instanceof State.Doubted;
+    }
+
     private static MonoTime later(MonoTime left, MonoTime right) {
         return left.compareTo(right) >= 0 ? left : right;
     }
 
-    /** Handles the abrupt end of the connection with that broker's heartbeats. */
-    public void hungUp(int brokerId) {
+    /** Handles news of the connection with that broker's heartbeats. */
+    public void line(int brokerId, Line line) {
         Watched one = watched.get(brokerId);
         if (one == null) {
             return;
         }
-        one.hungUp = true;
-        if (one.state instanceof State.Lost) {
+        one.line = line;
+        if (one.hungUp()) {
             one.nextAttempt = earlier(one.nextAttempt, one.lastAttempt.plus(QUICK_RETRY_MS));
         }
     }
@@ -320,8 +358,12 @@ public final class ProcessWatch {
         if (one == null || !one.broker.equals(broker)) {
             return;
         }
-        one.hungUp = false;
-        if (one.state instanceof State.Open open && !open.confirmed()) {
+        if (one.line != Line.OPEN) {
+            one.line = Line.CLOSED;
+        }
+        if (one.state instanceof State.Trying trying && trying.why().equals(REFUSES)) {
+            one.state = new State.Doubted();
+        } else if (one.state instanceof State.Open open && !open.confirmed()) {
             one.state = new State.Open(true, open.asked(), open.answered());
         } else if (one.state instanceof State.Lost lost && lost.heard() == null) {
             one.state = new State.Lost(now, now, 0);
@@ -364,7 +406,7 @@ public final class ProcessWatch {
             if (one.state instanceof State.Trying trying) {
                 off.put(one.broker.brokerId(), trying.why());
             } else if (one.state instanceof State.Doubted) {
-                off.put(one.broker.brokerId(), "refuses connections, although it sends heartbeats");
+                off.put(one.broker.brokerId(), REFUSES + ", although it sends heartbeats");
             }
         }
         return off;

@@ -268,10 +268,12 @@ final class BrokerConnections implements AutoCloseable {
         manners.forgetAll();
     }
 
-    /** Called, on any thread, when the connection with that broker's heartbeats has ended abruptly. */
-    void hungUp(int brokerId) {
-        decisions.hungUp(brokerId);
-        selector.wakeup();
+    /** Called, on any thread, with the state of the connection with that broker's heartbeats. */
+    void line(int brokerId, ProcessWatch.Line line) {
+        decisions.line(brokerId, line);
+        if (line != ProcessWatch.Line.OPEN) {
+            selector.wakeup();
+        }
     }
 
     /** Returns a line for each broker with which TLS fails. May be called on any thread. */

@@ -207,9 +207,9 @@ public final class CoreDecisions implements DecisionMaker {
     }
 
     @Override
-    public void hungUp(int brokerId) {
+    public void line(int brokerId, ProcessWatch.Line line) {
         synchronized (liveness) {
-            processes.hungUp(brokerId);
+            processes.line(brokerId, line);
         }
     }
 

@@ -71,8 +71,8 @@ public interface DecisionMaker {
     /** Reports an event of a connection that {@link #watch} ordered in that term. */
     void connection(long term, BrokerRef broker, ProcessWatch.Event event, MonoTime now);
 
-    /** Reports that the connection with that broker's heartbeats has ended abruptly. */
-    default void hungUp(int brokerId) {}
+    /** Reports the state of the connection with that broker's heartbeats. */
+    default void line(int brokerId, ProcessWatch.Line line) {}
 
     /** Reports the brokers and directories that new partitions should avoid. */
     default void fullDisks(FullDisks newest) {}

@@ -2,9 +2,12 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.codec.SpeakingBroker;
 import io.tidemark.model.codec.UnreadableException;
+import io.tidemark.quorum.core.ProcessWatch.Line;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -16,15 +19,18 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Reports the abrupt end of the calls that carry heartbeats: those of a broker, and those of the active controller. The
- * kernel ends them at once when a process dies. A live process may lose a connection too, so this is only a hint.
+ * Reports the end of the calls that carry heartbeats: those of a broker, and those of the active controller. The kernel
+ * ends them abruptly and at once when a process dies. A live process may lose a connection too, so this is only a hint.
  */
 final class Hangups implements ServerInterceptor {
-    private volatile IntConsumer ofBroker = broker -> {};
+    private volatile BiConsumer<Integer, Line> ofBroker = (broker, line) -> {};
     private volatile Consumer<RaftPeerId> ofLeader = leader -> {};
 
+    /** The call on which each broker has spoken last. The end of an earlier one says nothing about the broker. */
+    private final Map<Integer, Call<?>> latest = new ConcurrentHashMap<>();
+
     /** The listeners are called on threads of the transport. */
-    void reportTo(IntConsumer broker, Consumer<RaftPeerId> leader) {
+    void reportTo(BiConsumer<Integer, Line> broker, Consumer<RaftPeerId> leader) {
         ofBroker = broker;
         ofLeader = leader;
     }
@@ -32,43 +38,67 @@ final class Hangups implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            /** Null until a message shows whose heartbeats this call carries. */
-            private Runnable report;
-
-            @Override
-            public void onMessage(Q message) {
-                if (report == null) {
-                    report = reportFor(message);
-                }
-                super.onMessage(message);
-            }
-
-            @Override
-            public void onCancel() {
-                if (report != null) {
-                    report.run();
-                }
-                super.onCancel();
-            }
-        };
+        return new Call<>(next.startCall(call, headers));
     }
 
-    private Runnable reportFor(Object message) {
-        if (message instanceof AppendEntriesRequestProto append) {
-            ByteString leader = append.getServerRequest().getRequestorId();
-            return leader.isEmpty() ? null : () -> ofLeader.accept(RaftPeerId.valueOf(leader));
+    private final class Call<Q> extends SimpleForwardingServerCallListener<Q> {
+        /** Empty until a message shows that this call carries a broker's heartbeats. */
+        private OptionalInt broker = OptionalInt.empty();
+        /** Empty until a message shows that this call carries those of the active controller. */
+        private ByteString leader = ByteString.EMPTY;
+
+        Call(ServerCall.Listener<Q> next) {
+            super(next);
         }
-        if (!(message instanceof RaftClientRequestProto request) || !request.hasRead()) {
-            return null;
+
+        @Override
+        public void onMessage(Q message) {
+            if (message instanceof AppendEntriesRequestProto append && leader.isEmpty()) {
+                leader = append.getServerRequest().getRequestorId();
+            } else if (message instanceof RaftClientRequestProto request && request.hasRead() && broker.isEmpty()) {
+                broker = speaker(request);
+            }
+            if (broker.isPresent()) {
+                latest.put(broker.getAsInt(), this);
+                ofBroker.accept(broker.getAsInt(), Line.OPEN);
+            }
+            super.onMessage(message);
         }
+
+        @Override
+        public void onHalfClose() {
+            ended(Line.CLOSED);
+            super.onHalfClose();
+        }
+
+        @Override
+        public void onComplete() {
+            ended(Line.CLOSED);
+            super.onComplete();
+        }
+
+        @Override
+        public void onCancel() {
+            ended(Line.HUNG_UP);
+            if (!leader.isEmpty()) {
+                ofLeader.accept(RaftPeerId.valueOf(leader));
+            }
+            super.onCancel();
+        }
+
+        private void ended(Line line) {
+            if (broker.isPresent() && latest.remove(broker.getAsInt(), this)) {
+                ofBroker.accept(broker.getAsInt(), line);
+            }
+        }
+    }
+
+    private static OptionalInt speaker(RaftClientRequestProto request) {
         try {
-            OptionalInt broker =
-                    SpeakingBroker.ofQuery(request.getMessage().getContent().asReadOnlyByteBuffer());
-            return broker.isEmpty() ? null : () -> ofBroker.accept(broker.getAsInt());
+            return SpeakingBroker.ofQuery(request.getMessage().getContent().asReadOnlyByteBuffer());
         } catch (UnreadableException e) {
             // The state machine answers with the error.
-            return null;
+            return OptionalInt.empty();
         }
     }
 }

@@ -107,7 +107,7 @@ public final class QuorumServer implements AutoCloseable {
         snapshotter = new Snapshotter(machine, server, group.getGroupId(), clock, history, settings);
         silentMembers = new SilentMembers(division, clock, settings.electionTimeoutMinMs());
         succession = new Succession(division, settings.electionTimeoutMinMs());
-        hangups.reportTo(brokers::hungUp, succession::hungUp);
+        hangups.reportTo(brokers::line, succession::hungUp);
         if (joining) {
             join.enter();
             QuorumStorage.takesPart(settings.directory());

@@ -6,6 +6,7 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.quorum.core.ProcessWatch.Event;
+import io.tidemark.quorum.core.ProcessWatch.Line;
 import io.tidemark.quorum.core.ProcessWatch.Order;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,10 +128,82 @@ class ProcessWatchTest {
     }
 
     @Test
-    void aNewControllerCountsARefusalAsALoss() {
+    void refusalsProveNothingToANewController() {
         happens(Event.REFUSED);
-        assertThat(pass(INTERVAL - 1, Event.REFUSED)).doesNotContain(fence(one));
-        assertThat(pass(1, Event.REFUSED)).containsExactly(fence(one));
+        assertThat(pass(10_000, Event.REFUSED)).as("once a second").hasSize(10).containsOnly(connect(1));
+        assertThat(watch.fastPathOff()).containsEntry(1, "refuses connections");
+    }
+
+    @Test
+    void refusalsProveNothingAfterAnUnfence() {
+        open();
+        c.fence(1);
+        watch.step(c.image, now);
+        c.unfence(1);
+        assertThat(pass(10_000, Event.REFUSED)).containsOnly(connect(1));
+    }
+
+    @Test
+    void refusalsProveNothingAfterATimeout() {
+        open();
+        happens(Event.CLOSED);
+        pass(TICK, Event.FAILED);
+        assertThat(pass(10_000, Event.REFUSED)).containsOnly(connect(1));
+    }
+
+    @Test
+    void firewallThatBeginsToRefuseFencesNoBrokerWhoseHeartbeatsAreLate() {
+        open();
+        watch.line(1, Line.OPEN);
+        beat();
+        happens(Event.CLOSED);
+        assertThat(pass(SESSION, Event.REFUSED)).containsOnly(connect(1));
+        watch.line(1, Line.HUNG_UP);
+        assertThat(watch.step(c.image, now)).as("killed after all").contains(fence(one));
+    }
+
+    @Test
+    void lossProvesNothingBeforeTheBrokerHasFoundThisController() {
+        happens(Event.CONNECTED);
+        happens(Event.CLOSED);
+        assertThat(pass(SESSION, Event.REFUSED)).containsOnly(connect(1));
+    }
+
+    private void behindAFirewall() {
+        happens(Event.REFUSED);
+        watch.line(1, Line.OPEN);
+        beat();
+        assertThat(watch.fastPathOff()).containsEntry(1, "refuses connections, although it sends heartbeats");
+        pass(100, Event.REFUSED);
+    }
+
+    @Test
+    void killedBrokerBehindAFirewallIsFencedTwoIntervalsAfterItsHangUp() {
+        behindAFirewall();
+        watch.line(1, Line.HUNG_UP);
+        assertThat(watch.step(c.image, now)).containsExactly(connect(1));
+        happens(Event.REFUSED);
+        assertThat(pass(2 * INTERVAL - 1, Event.REFUSED)).doesNotContain(fence(one));
+        assertThat(pass(1, Event.REFUSED)).contains(fence(one));
+    }
+
+    @Test
+    void brokerBehindAFirewallMayConnectAgain() {
+        behindAFirewall();
+        watch.line(1, Line.HUNG_UP);
+        pass(INTERVAL, Event.REFUSED);
+        beat();
+        assertThat(pass(SESSION, Event.REFUSED)).containsOnly(connect(1));
+    }
+
+    @Test
+    void brokersBehindAFirewallThatHangUpTogetherKeepTheirSessions() {
+        c = TestCluster.baseline(3, 2, false);
+        watch.activate(now);
+        pass(TICK, Event.REFUSED);
+        watch.line(1, Line.HUNG_UP);
+        watch.line(2, Line.HUNG_UP);
+        assertThat(pass(SESSION, Event.REFUSED)).noneMatch(Order.Fence.class::isInstance);
     }
 
     @Test
@@ -308,7 +381,7 @@ class ProcessWatchTest {
     void brokerThatHasHungUpIsFencedAtTheSecondRefusal(int place) {
         open();
         List<Runnable> events = new ArrayList<>(List.of(() -> happens(Event.CLOSED), () -> pass(1, Event.REFUSED)));
-        events.add(place, () -> watch.hungUp(1));
+        events.add(place, () -> watch.line(1, Line.HUNG_UP));
         events.forEach(Runnable::run);
 
         assertThat(pass(ProcessWatch.QUICK_RETRY_MS, Event.REFUSED)).containsExactly(connect(1));
@@ -319,8 +392,8 @@ class ProcessWatchTest {
     @Test
     void hangUpWithoutRefusalsProvesNothing() {
         open();
-        watch.hungUp(1);
-        watch.hungUp(7);
+        watch.line(1, Line.HUNG_UP);
+        watch.line(7, Line.HUNG_UP);
         assertThat(pass(1_000, null)).isEmpty();
         happens(Event.CLOSED);
         assertThat(pass(1_000, Event.CONNECTED)).containsExactly(connect(1));
@@ -329,7 +402,7 @@ class ProcessWatchTest {
     @Test
     void heartbeatUndoesAHangUp() {
         open();
-        watch.hungUp(1);
+        watch.line(1, Line.HUNG_UP);
         beat();
         happens(Event.CLOSED);
         assertThat(pass(INTERVAL - 1, Event.REFUSED)).doesNotContain(fence(one));
@@ -338,7 +411,7 @@ class ProcessWatchTest {
     @Test
     void pausedControllerForgetsAHangUp() {
         open();
-        watch.hungUp(1);
+        watch.line(1, Line.HUNG_UP);
         happens(Event.CLOSED);
         now = now.plus(SESSION);
         assertThat(pass(INTERVAL, Event.REFUSED)).doesNotContain(fence(one));
@@ -352,7 +425,7 @@ class ProcessWatchTest {
         for (int id = 1; id <= 2; id++) {
             watch.happened(c.ref(id), Event.CONNECTED, now);
             watch.happened(c.ref(id), Event.CLOSED, now);
-            watch.hungUp(id);
+            watch.line(id, Line.HUNG_UP);
         }
 
         assertThat(pass(INTERVAL - 1, Event.REFUSED)).noneMatch(Order.Fence.class::isInstance);

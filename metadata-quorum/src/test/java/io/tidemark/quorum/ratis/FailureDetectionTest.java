@@ -150,16 +150,9 @@ class FailureDetectionTest {
         FakeBroker silent = running(2);
         silent.kill();
         killed.endHeartbeats();
-        QuorumServer leader = quorum.leader();
 
         try (PortCaller heartbeats = new PortCaller(quorum.voters().get(0), null)) {
-            QuorumQuery last =
-                    new QuorumQuery.Heartbeat(1, killed.epoch(), leader.image().index(), false, false);
-            assertThat(heartbeats
-                            .open(RaftClientProtocolServiceGrpc.getUnorderedMethod())
-                            .send(PortMessages.to(quorum, leader.nodeId()).read(last))
-                            .isOk())
-                    .isTrue();
+            sendHeartbeat(heartbeats, killed);
             killed.kill();
         }
 
@@ -239,16 +232,51 @@ class FailureDetectionTest {
     }
 
     @Test
-    void aNewActingControllerConnectsAndNoticesWhoDiedMeanwhile() throws IOException {
+    void aNewActiveControllerTakesOnlyTheLossOfItsOwnConnectionForADeath() throws IOException {
         start(3, NEVER_MS);
-        FakeBroker killed = running(1);
-        FakeBroker alive = running(2);
-        int connections = alive.connections();
-        killed.kill();
+        FakeBroker hidden = running(1);
+        FakeBroker killed = running(2);
+        hidden.hide();
+        await("the fast path is off", () -> fastPathOff() == 1);
+        hidden.endHeartbeats();
+        int connections = killed.connections();
         quorum.kill(quorum.leader().nodeId());
+        await("connected anew", () -> killed.connections() > connections);
+        int beats = killed.answeredBeats();
+        await("more than an interval", () -> killed.answeredBeats() > beats + 10);
+
+        killed.kill();
         assertThat(awaitFence(killed).cause().reason()).isEqualTo(GONE);
-        await("connected anew", () -> alive.connections() > connections);
-        assertThat(fences(alive.id)).isEmpty();
+        assertThat(fences(hidden.id)).as("its heartbeats may be late").isEmpty();
+    }
+
+    @Test
+    void aBrokerIsNotGoneWhileTheConnectionOfItsHeartbeatsIsOpen() throws Exception {
+        start(1, NEVER_MS, 3 * FakeBroker.INTERVAL_MS, QuorumRpc.GRPC);
+        FakeBroker late = running(1);
+        FakeBroker killed = running(2);
+        late.endHeartbeats();
+
+        try (PortCaller heartbeats = new PortCaller(quorum.voters().get(0), null)) {
+            sendHeartbeat(heartbeats, late);
+            late.hide();
+            killed.kill();
+            awaitFence(killed);
+            assertThat(fences(late.id)).isEmpty();
+        }
+
+        assertThat(awaitFence(late).cause().reason()).isEqualTo(GONE);
+    }
+
+    /** Leaves the call open. */
+    private void sendHeartbeat(PortCaller caller, FakeBroker broker) throws InterruptedException {
+        QuorumServer leader = quorum.leader();
+        QuorumQuery heartbeat = new QuorumQuery.Heartbeat(
+                broker.id, broker.epoch(), leader.image().index(), false, false);
+        assertThat(caller.open(RaftClientProtocolServiceGrpc.getUnorderedMethod())
+                        .send(PortMessages.to(quorum, leader.nodeId()).read(heartbeat))
+                        .isOk())
+                .isTrue();
     }
 
     @Test
