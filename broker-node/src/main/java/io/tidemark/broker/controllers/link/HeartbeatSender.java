@@ -1,5 +1,8 @@
 package io.tidemark.broker.controllers.link;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.codec.QueryCodec;
@@ -8,8 +11,11 @@ import io.tidemark.model.metadata.QuorumQuery.HeartbeatAnswer;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Threads;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
@@ -20,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the broker's heartbeats on a thread and connections of its own, so that no other work of the broker can delay
- * them (B5). One is sent at every interval, even if earlier ones are unanswered: a slow controller must hear from this
- * broker as often as a fast one. While the current controller does not answer, the other controllers are asked, too,
+ * them (B5). One is sent at every interval, even if a few earlier ones are unanswered: a slow controller must hear from
+ * this broker, too. While the current controller does not answer, the other controllers are asked, too,
  * one at each interval.
  *
  * <p>A heartbeat that fails is retried soon, to find the next active controller. Only one retry is under way at a time.
@@ -30,8 +36,14 @@ import org.slf4j.LoggerFactory;
 final class HeartbeatSender implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSender.class);
 
-    /** An unanswered heartbeat usually counts as lost after this many intervals. */
-    private static final int LOST_AFTER = 10;
+    /** A controller with this many unanswered heartbeats lags, or its connection is dead. */
+    private static final int BACKLOG = 10;
+
+    /** Such a controller gets a heartbeat only in one of so many intervals. A session has at least four. */
+    private static final int BACKLOG_INTERVALS = 3;
+
+    /** A busy controller is late again and again. */
+    private static final double REPORTS_PER_SECOND = 0.1;
 
     private final int intervalMs;
     private final LeaderGuess leader;
@@ -41,12 +53,20 @@ final class HeartbeatSender implements AutoCloseable {
     private final ScheduledThreadPoolExecutor thread;
     private final int retryMs;
     private final LeaderSilence silence;
+    /** Writes the log lines. A write to the log file can block while its disk is busy, and heartbeats must not. */
+    private final ExecutorService logging;
 
-    /** When the latest answered heartbeat was sent. */
+    private final RateLimiter reports = RateLimiter.create(REPORTS_PER_SECOND);
+
+    /** When the latest answered heartbeat was sent. The outcome of an earlier one is outdated. */
     private MonoTime answered = new MonoTime(Long.MIN_VALUE);
 
+    private final Multiset<QuorumVoter> unanswered = HashMultiset.create();
+    private long turns;
     private int othersAsked;
     private boolean failing;
+    /** True if the log says that heartbeats fail. */
+    private boolean reported;
     /** True from the time at which a retry is scheduled until it has ended. */
     private boolean retrying;
     /** Retries since the last answer. */
@@ -60,10 +80,12 @@ final class HeartbeatSender implements AutoCloseable {
         this.intervalMs = settings.heartbeatIntervalMs();
         this.retryMs = Math.max(1, intervalMs / 10);
         this.silence = new LeaderSilence(intervalMs);
+        this.logging = new ThreadPoolExecutor(
+                0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon(settings.name() + "-log"));
         this.leader = leader;
         this.source = source;
         this.listener = listener;
-        this.caller = new QuorumCaller(settings, "heartbeat-calls", LOST_AFTER * intervalMs);
+        this.caller = new QuorumCaller(settings, "heartbeat-calls", BACKLOG * intervalMs);
         this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemon(settings.name() + "-heartbeat"));
         this.thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.thread.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
@@ -77,7 +99,9 @@ final class HeartbeatSender implements AutoCloseable {
     }
 
     private void beatInTurn() {
-        beat();
+        if (turns++ % BACKLOG_INTERVALS == 0 || unanswered.count(leader.current()) < BACKLOG) {
+            beat();
+        }
         if (silence.beat(MonoClock.SYSTEM.now())) {
             askAnother();
         }
@@ -101,8 +125,8 @@ final class HeartbeatSender implements AutoCloseable {
         QuorumVoter silent = leader.current();
         List<QuorumVoter> others =
                 leader.voters().stream().filter(voter -> !voter.equals(silent)).toList();
+        report(silent, "no answer within " + intervalMs + " ms");
         if (!others.isEmpty()) {
-            report(silent, "no answer within " + intervalMs + " ms");
             sendTo(others.get(othersAsked++ % others.size()), false);
         }
     }
@@ -113,8 +137,9 @@ final class HeartbeatSender implements AutoCloseable {
             Heartbeat heartbeat = source.get();
             if (heartbeat != null) {
                 MonoTime sent = MonoClock.SYSTEM.now();
-                caller.readFromLeader(to, QueryCodec.encode(heartbeat))
+                caller.readPatientlyFromLeader(to, QueryCodec.encode(heartbeat))
                         .whenComplete((reply, failure) -> run(() -> answered(to, sent, retry, reply, failure), 0));
+                unanswered.add(to);
                 return true;
             }
         } catch (RuntimeException e) {
@@ -124,29 +149,31 @@ final class HeartbeatSender implements AutoCloseable {
     }
 
     private void answered(QuorumVoter from, MonoTime sent, boolean retry, RaftClientReply reply, Throwable failure) {
+        unanswered.remove(from);
         if (retry) {
             retrying = false;
         }
-        boolean outdated = sent.compareTo(answered) < 0;
+        if (sent.compareTo(answered) < 0) {
+            return;
+        }
         Throwable problem = failure != null ? failure : reply.getException();
         if (problem != null) {
-            if (!outdated) {
-                failed(from, problem);
-            }
+            failed(from, problem);
             return;
         }
         try {
             HeartbeatAnswer answer =
                     QueryCodec.decodeHeartbeat(reply.getMessage().getContent().toByteArray());
-            if (!outdated) {
-                answered = sent;
-                retries = 0;
-                silence.answered();
-                leader.confirm(from);
-            }
-            if (failing) {
-                failing = false;
-                LOG.info("heartbeats are answered again, by controller {}", from.id());
+            answered = sent;
+            silence.answered();
+            leader.confirm(from);
+            retries = 0;
+            // The last retry may wait at a paused controller.
+            retrying = false;
+            failing = false;
+            if (reported) {
+                reported = false;
+                logging.execute(() -> LOG.info("heartbeats are answered again, by controller {}", from.id()));
             }
             listener.accept(answer, sent);
         } catch (RuntimeException e) {
@@ -157,7 +184,6 @@ final class HeartbeatSender implements AutoCloseable {
     private void failed(QuorumVoter from, Throwable problem) {
         if (problem instanceof TimeoutException) {
             // A slow controller must go on receiving heartbeats, and askAnother finds its successor.
-            report(from, problem.getMessage());
             return;
         }
         boolean current = from.equals(leader.current());
@@ -171,12 +197,13 @@ final class HeartbeatSender implements AutoCloseable {
     }
 
     private void report(QuorumVoter from, String problem) {
-        if (!failing) {
-            failing = true;
-            LOG.info(
-                    "controller {} does not answer heartbeats ({}), trying the other controllers too",
+        failing = true;
+        if (!reported && reports.tryAcquire()) {
+            reported = true;
+            logging.execute(() -> LOG.info(
+                    "controller {} does not answer heartbeats ({}), looking for the active controller",
                     from.id(),
-                    problem);
+                    problem));
         }
     }
 

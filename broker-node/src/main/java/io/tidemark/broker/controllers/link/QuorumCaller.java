@@ -82,6 +82,11 @@ final class QuorumCaller implements CommandSender.Caller {
         return send(to, newCall(), RaftClientRequest.readRequestType(true), query, () -> false);
     }
 
+    /** Does the same as {@link #readFromLeader}, but waits for as long as an answer can come. */
+    CompletableFuture<RaftClientReply> readPatientlyFromLeader(QuorumVoter to, byte[] query) {
+        return send(to, newCall(), RaftClientRequest.readRequestType(true), query, () -> true);
+    }
+
     @Override
     public CompletableFuture<RaftClientReply> probe(QuorumVoter to) {
         return send(to, newCall(), RaftClientRequest.readRequestType(true, false, true), NOTHING, () -> false);
@@ -145,7 +150,7 @@ final class QuorumCaller implements CommandSender.Caller {
                 return;
             }
             setTimer(line);
-            // Only a further request tells a dead connection from a slow command.
+            // Only a further request tells a dead connection from a slow answer.
             if (test == null || test.isDone()) {
                 test = probe(to);
             }

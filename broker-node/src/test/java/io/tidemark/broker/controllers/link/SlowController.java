@@ -41,6 +41,8 @@ final class SlowController implements AutoCloseable {
     final AtomicInteger requests = new AtomicInteger();
     final AtomicInteger writes = new AtomicInteger();
 
+    volatile int connectionOfLastWrite;
+
     /** If false, it answers as during an election. */
     volatile boolean active = true;
 
@@ -83,6 +85,7 @@ final class SlowController implements AutoCloseable {
             requests.incrementAndGet();
             if (request.hasWrite()) {
                 writes.incrementAndGet();
+                connectionOfLastWrite = connection;
             }
             if (delay != NEVER) {
                 thread.schedule(() -> answers.onNext(answer(request)), delay, TimeUnit.MILLISECONDS);
