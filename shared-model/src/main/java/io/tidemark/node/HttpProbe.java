@@ -31,6 +31,7 @@ public final class HttpProbe {
     private static final int CONNECT_MS = 2_000;
     private static final int PATIENCE_MS = 6_000;
     private static final int DENIED = -2;
+    private static final int LATE = -3;
 
     private HttpProbe() {}
 
@@ -48,6 +49,11 @@ public final class HttpProbe {
         /** True if the node may well run, but this process lacks the certificate, token or protocol to ask it. */
         public boolean denied() {
             return status == DENIED;
+        }
+
+        /** True if the time ran out: the node may run, on a machine that is busy or cut off. */
+        public boolean late() {
+            return status == LATE;
         }
 
         /** Returns a header of the response, "" if it has no such header. */
@@ -123,7 +129,7 @@ public final class HttpProbe {
             // A plain server takes a handshake for the beginning of a line, and waits for its end.
             Optional<String> plain = tls ? Operator.explainPlain(address) : Optional.empty();
             return plain.map(cure -> denied(node, cure))
-                    .orElseGet(() -> nothing(node, "no answer from " + address + " in time"));
+                    .orElseGet(() -> new Reply(node, LATE, "", Map.of(), "no answer from " + address + " in time"));
         } catch (IOException e) {
             return Operator.explain(address, tls, e.getMessage())
                     .map(cure -> denied(node, cure))

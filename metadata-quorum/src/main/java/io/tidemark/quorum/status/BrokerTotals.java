@@ -2,6 +2,7 @@ package io.tidemark.quorum.status;
 
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.HttpProbe;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,25 +19,42 @@ final class BrokerTotals {
     private static final String BROKER = "kafka_server_replicamanager_";
     private static final String UNDER_REPLICATED = "kafka_cluster_partition_underreplicated{";
     private static final String AT_MIN_ISR = "kafka_cluster_partition_atminisr{";
-    private static final int PATIENCE_MS = 2_500;
 
     private final Map<String, Long> sums = new TreeMap<>();
     private final Set<String> underReplicated = new HashSet<>();
     private final Set<String> atMinIsr = new HashSet<>();
+    /** Ids of nodes that may run a broker, and have not reported its partitions. */
+    private final List<Integer> late = new ArrayList<>();
+
     private int brokers;
 
     private BrokerTotals() {}
 
     /** Returns the totals in one line. */
-    static String line(List<QuorumVoter> nodes) throws InterruptedException {
+    static String line(List<QuorumVoter> nodes, List<QuorumVoter> controllers, int patienceMs)
+            throws InterruptedException {
         BrokerTotals totals = new BrokerTotals();
-        for (HttpProbe.Reply reply : HttpProbe.ask(nodes, "/metrics", PATIENCE_MS)) {
+        for (HttpProbe.Reply reply : HttpProbe.ask(nodes, "/metrics", patienceMs)) {
             if (reply.status() == 200 && reply.body().contains(BROKER)) {
                 totals.brokers++;
                 reply.body().lines().forEach(totals::add);
+            } else if (reply.late() || (reply.answered() && !isAmong(reply.node(), controllers))) {
+                totals.late.add(reply.node().id());
             }
         }
         return totals.line();
+    }
+
+    private static boolean isAmong(QuorumVoter node, List<QuorumVoter> others) {
+        return others.stream().anyMatch(other -> other.id() == node.id());
+    }
+
+    private String line() {
+        if (late.isEmpty()) {
+            return sums();
+        }
+        return (brokers == 0 ? "the state of the partitions is unknown: " : sums() + "; ") + "the nodes " + late
+                + " have not reported in time, and may be starting, overloaded or cut off";
     }
 
     private void add(String line) {
@@ -57,7 +75,7 @@ final class BrokerTotals {
         }
     }
 
-    private String line() {
+    private String sums() {
         String lacking = Stream.of(
                         count(of("underreplicatedpartitions"), "under-replicated"),
                         count(

@@ -259,7 +259,7 @@ public final class StatusMain implements Callable<Integer> {
         status.warnings().forEach(warning -> out.println("warning: " + warning));
         if (status.image() == null) {
             if (nodes != null) {
-                out.println(BrokerTotals.line(addresses("--nodes", nodes)));
+                out.println(BrokerTotals.line(nodes(), voters(), (int) StatusProbe.TIMEOUT_MS));
             }
             return;
         }

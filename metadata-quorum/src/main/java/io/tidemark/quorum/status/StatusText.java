@@ -38,7 +38,7 @@ final class StatusText {
         status.brokers().forEach(broker -> print(broker, status));
         status.fastPathOff()
                 .forEach((id, why) -> out.println(
-                        "broker " + id + " " + why + ": its death would be noticed only when its session times out"));
+                        "broker " + id + " " + why + ": its death may be noticed only when its session times out"));
         out.println();
         out.printf(
                 "%d topics, %d partitions%n",

@@ -3,6 +3,7 @@ package io.tidemark.quorum.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.config.HealthConfig;
+import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSource;
@@ -12,7 +13,10 @@ import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,5 +81,26 @@ class HealthWithoutQuorumTest {
                     .contains("2 brokers answer and lead 7 partitions: 3 under-replicated, 1 at min ISR"
                             + System.lineSeparator());
         }
+    }
+
+    @Test
+    void lateBrokersAreNamedAndNotCountedAsNone() throws Exception {
+        // The kernel accepts connections for a process that gets no time to answer them.
+        try (ServerSocket late = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                HealthServer starting = HealthServer.start(ANY_PORT, "starting");
+                HealthServer quick = HealthServer.start(ANY_PORT, "quick")) {
+            quick.add(broker(3, 0));
+            String slow = "1@127.0.0.1:" + late.getLocalPort() + ",2@127.0.0.1:" + starting.port();
+
+            assertThat(totals(slow + ",4@127.0.0.1:" + FreePorts.next()))
+                    .isEqualTo("the state of the partitions is unknown: the nodes [1, 2] have not reported in time,"
+                            + " and may be starting, overloaded or cut off");
+            assertThat(totals(slow + ",3@127.0.0.1:" + quick.port()))
+                    .startsWith("1 brokers answer and lead 3 partitions; the nodes [1, 2] have not reported");
+        }
+    }
+
+    private static String totals(String nodes) throws InterruptedException {
+        return BrokerTotals.line(QuorumVoter.parseList(nodes), List.of(), 1_500);
     }
 }
