@@ -10,7 +10,19 @@
     </Console>
   </Appenders>
   <Loggers>
-    <Logger name="org.apache.ratis" level="warn"/>
+    <Logger name="org.apache.ratis" level="warn">
+      <Filters>
+        <ThresholdFilter level="warn" onMatch="NEUTRAL" onMismatch="ACCEPT"/>
+        <BurstFilter level="warn" maxBurst="10" rate="0.166"/>
+      </Filters>
+    </Logger>
+    <Logger name="org.apache.ratis.grpc" additivity="false">
+      <AppenderRef ref="out"/>
+      <Filters>
+        <ThresholdFilter level="warn" onMatch="NEUTRAL" onMismatch="ACCEPT"/>
+        <BurstFilter level="warn" maxBurst="10" rate="0.166"/>
+      </Filters>
+    </Logger>
     <Logger name="org.apache.kafka" level="warn"/>
     <Logger name="org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler" level="error"/>
     <Logger name="org.rocksdb" level="warn"/>

@@ -28,8 +28,21 @@
     </RollingFile>
   </Appenders>
   <Loggers>
-    <!-- Ratis tells every detail of its life; who leads is what one wants to know. -->
-    <Logger name="org.apache.ratis" level="warn"/>
+    <!-- Ratis tells every detail of its life; who leads is what one wants to know. On a busy machine it warns of
+         every late message, so only ten warnings a minute pass from its transport, and ten from its other parts. -->
+    <Logger name="org.apache.ratis" level="warn">
+      <Filters>
+        <ThresholdFilter level="warn" onMatch="NEUTRAL" onMismatch="ACCEPT"/>
+        <BurstFilter level="warn" maxBurst="10" rate="0.166"/>
+      </Filters>
+    </Logger>
+    <Logger name="org.apache.ratis.grpc" additivity="false">
+      <AppenderRef ref="file"/>
+      <Filters>
+        <ThresholdFilter level="warn" onMatch="NEUTRAL" onMismatch="ACCEPT"/>
+        <BurstFilter level="warn" maxBurst="10" rate="0.166"/>
+      </Filters>
+    </Logger>
     <Logger name="org.apache.ratis.server.RaftServer$Division" level="info"/>
     <Logger name="org.apache.kafka" level="warn"/>
     <!-- At warn this class explains why it has refused a token, but quotes that token, and at any rate. -->
