@@ -70,13 +70,14 @@ final class PortGuard implements ServerInterceptor {
     }
 
     /**
-     * Returns the parameters of a server with this guard. They only work with gRPC; other transports have no
-     * interceptors.
+     * Returns the parameters of a server with this guard. The guard only works with gRPC; other transports have
+     * no interceptors.
      *
      * @param identity empty for a plain port
      */
     static Parameters parameters(Optional<NodeIdentity> identity, RatisSyncs syncs, Hangups hangups) {
         Parameters parameters = RatisProperties.parameters(identity);
+        SyncedNetty.configure(parameters, syncs);
         PortGuard guard = new PortGuard(identity.isPresent());
         CommitBound bound = new CommitBound();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, services) -> {

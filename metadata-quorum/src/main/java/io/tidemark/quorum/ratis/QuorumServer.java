@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -79,12 +80,16 @@ public final class QuorumServer implements AutoCloseable {
         syncs.beforeStart();
         machine.recovery(RecoveryFile.read(RecoveryFile.in(settings.directory())));
         Hangups hangups = new Hangups();
+        RaftProperties properties = RatisProperties.server(settings, forming ? votersBefore() : 0);
         server = RaftServer.newBuilder()
                 .setServerId(RatisProperties.peerId(settings.nodeId()))
                 .setGroup(group)
-                .setProperties(RatisProperties.server(settings, forming ? votersBefore() : 0))
+                .setProperties(properties)
                 .setParameters(PortGuard.parameters(settings.security().identity(), syncs, hangups))
-                .setStateMachine(machine)
+                .setStateMachineRegistry(id -> {
+                    RatisProperties.beforeDivision(properties, settings);
+                    return machine;
+                })
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         try {

@@ -103,6 +103,9 @@ public final class RatisProperties {
      */
     static RaftProperties server(QuorumSettings settings, int turn) {
         RaftProperties properties = common(settings.rpc());
+        if (settings.rpc() == QuorumRpc.NETTY) {
+            RaftConfigKeys.Rpc.setType(properties, new SyncedNetty());
+        }
         QuorumVoter self = settings.self();
         if (!settings.bindHost().isEmpty()) {
             GrpcConfigKeys.Server.setHost(properties, settings.bindHost());
@@ -122,17 +125,26 @@ public final class RatisProperties {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(settings.electionTimeoutMinMs()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(settings.electionTimeoutMaxMs()));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(1_000));
-        // The default of 10 s keeps a leader that lost its majority from standing for election again: if one of three
-        // controllers is down, that is an outage of 10 s. A leader also resigns if its own process was paused for this
-        // long. A lower value than the election timeout would make it resign before its followers give up on it.
+        // A leader would resign after a pause of its process of this length, even the only controller, and so add an
+        // election to the load of a machine that has just stood still. One that has lost its majority resigns anyway.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                properties, millis(Math.max(1_000, settings.electionTimeoutMinMs())));
+                properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
         // Ratis closes a server after a long pause of the process; the process would live on without a working server.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(5, TimeUnit.MINUTES));
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         // By default Ratis waits up to 5 s before it retries a follower that was away.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 100ms,50, 500ms,1000000");
+    }
+
+    /**
+     * Changes the properties of a server for its division, which Ratis creates after the server. The division reads the
+     * server's key for pauses with another meaning: how long a leader that lost its majority does not stand for election.
+     * If one of three controllers is down, the default of 10 s is an outage of 10 s.
+     */
+    static void beforeDivision(RaftProperties properties, QuorumSettings settings) {
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+                properties, millis(Math.max(1_000, settings.electionTimeoutMinMs())));
     }
 
     /**

@@ -17,9 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -183,29 +184,49 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
         }
     }
 
-    /** Returns an interceptor that syncs before a vote or the confirmation of a snapshot leaves this controller. */
+    /**
+     * Syncs before a vote or the confirmation of a snapshot leaves this controller. A pre-vote promises nothing, and a sync
+     * on a busy disk can take longer than the candidate waits.
+     */
+    void beforeAnswer(Object request, Object answer) {
+        if (request instanceof RequestVoteRequestProto vote && !vote.getPreVote()) {
+            termBegins();
+        } else if (answer instanceof InstallSnapshotReplyProto) {
+            snapshotInstalled();
+        }
+    }
+
+    /** Returns an interceptor that calls {@link #beforeAnswer}. {@link SyncedNetty} does that for the other transport. */
     ServerInterceptor beforeAnswers() {
         return new ServerInterceptor() {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-                return next.startCall(new SyncedAnswers<>(call), headers);
+                SyncedAnswers<Q, A> answers = new SyncedAnswers<>(call);
+                return new SimpleForwardingServerCallListener<>(next.startCall(answers, headers)) {
+                    @Override
+                    public void onMessage(Q request) {
+                        if (request instanceof RequestVoteRequestProto vote) {
+                            answers.vote = vote;
+                        }
+                        super.onMessage(request);
+                    }
+                };
             }
         };
     }
 
     private final class SyncedAnswers<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        /** Null unless this call asks for a vote. */
+        private volatile RequestVoteRequestProto vote;
+
         SyncedAnswers(ServerCall<Q, A> call) {
             super(call);
         }
 
         @Override
         public void sendMessage(A answer) {
-            if (answer instanceof RequestVoteReplyProto) {
-                termBegins();
-            } else if (answer instanceof InstallSnapshotReplyProto) {
-                snapshotInstalled();
-            }
+            beforeAnswer(vote, answer);
             super.sendMessage(answer);
         }
     }

@@ -1,6 +1,7 @@
 package io.tidemark.quorum.ratis;
 
 import io.tidemark.node.Threads;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
@@ -25,8 +27,9 @@ import org.slf4j.LoggerFactory;
  * a new one resolves the host name again. If a machine vanishes without closing its connections, that takes Linux up to
  * half an hour.
  *
- * <p>The active controller renews the connections to silent followers. A controller that knows no active one renews
- * all, because it needs them for votes.
+ * <p>The active controller renews the connections to silent followers. A controller that knows no active one needs
+ * all connections for votes. It renews those that fail a test, and keeps the others: on a busy machine a new connection
+ * takes longer than a candidate waits for votes.
  */
 final class SilentMembers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SilentMembers.class);
@@ -101,11 +104,25 @@ final class SilentMembers implements AutoCloseable {
     }
 
     private void renew(RaftPeerId peer, boolean first) {
-        if (first) {
-            LOG.info("no answer from controller {}: connecting to it again", peer);
+        boolean leads = division.getInfo().isLeader();
+        closing.execute(() -> {
+            if (leads || !answers(peer)) {
+                if (first) {
+                    LOG.info("no answer from controller {}: connecting to it again", peer);
+                }
+                division.getRaftServer().getServerRpc().handleException(peer, new TimeoutException("no answer"), true);
+            }
+        });
+    }
+
+    /** Asks with an empty log, so that the other controller refuses and does not put off its own election. */
+    private boolean answers(RaftPeerId peer) {
+        try {
+            PreVote.ask(division, peer, TermIndexProto.getDefaultInstance());
+            return true;
+        } catch (IOException | RuntimeException e) {
+            return false;
         }
-        closing.execute(() ->
-                division.getRaftServer().getServerRpc().handleException(peer, new TimeoutException("no answer"), true));
     }
 
     @Override

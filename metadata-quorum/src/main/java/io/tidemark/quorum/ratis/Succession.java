@@ -7,8 +7,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -17,7 +15,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +70,7 @@ final class Succession implements AutoCloseable {
                 // Ratis takes this as the leader's wish, and refuses it if another term has begun meanwhile.
                 division.getRaftServer()
                         .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                                .setServerRequest(header(leader, division.getId()))
+                                .setServerRequest(PreVote.header(division, leader, division.getId()))
                                 .setLeaderLastEntry(lastEntry())
                                 .build());
             }
@@ -103,16 +100,7 @@ final class Succession implements AutoCloseable {
 
     private boolean wouldVote(RaftPeerId other) {
         try {
-            return division.getRaftServer()
-                    .getServerRpc()
-                    .requestVote(RequestVoteRequestProto.newBuilder()
-                            .setServerRequest(header(division.getId(), other))
-                            .setCandidateTerm(division.getInfo().getCurrentTerm())
-                            .setCandidateLastEntry(lastEntry())
-                            .setPreVote(true)
-                            .build())
-                    .getServerReply()
-                    .getSuccess();
+            return PreVote.ask(division, other, lastEntry());
         } catch (IOException | RuntimeException e) {
             LOG.debug("controller {} gives no pre-vote", other, e);
             return false;
@@ -132,15 +120,6 @@ final class Succession implements AutoCloseable {
             throw new IOException("the log has no entry after its snapshot");
         }
         return last.toProto();
-    }
-
-    private RaftRpcRequestProto header(RaftPeerId from, RaftPeerId to) {
-        return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(from.toByteString())
-                .setReplyId(to.toByteString())
-                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
-                        division.getMemberId().getGroupId()))
-                .build();
     }
 
     /** Does not interrupt the thread, which may be storing a vote. */

@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumQuery.StatusAnswer;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
@@ -82,6 +83,36 @@ class ControllerMainTest {
         second.destroy();
         assertThat(second.waitFor(PATIENCE_S, TimeUnit.SECONDS)).isTrue();
         assertThat(errors(second)).doesNotContain("this controller stops");
+    }
+
+    /** An election needs several syncs, and the machine that has just stood still is the last that should do them. */
+    @Test
+    void onlyControllerStaysActiveAfterItHasStoodStill() throws Exception {
+        int port = FreePorts.next();
+        NodeDirectory.format(folder.resolve("data"), clusterId, 101, false);
+        Process process = start(properties(port));
+        awaitBootstrapped(port);
+        long term = status(port).term();
+
+        String pause = "kill -STOP $0 && sleep 3 && kill -CONT $0";
+        assertThat(new ProcessBuilder("sh", "-c", pause, Long.toString(process.pid()))
+                        .start()
+                        .waitFor())
+                .isZero();
+        // The first may be overdue, and come before Ratis has noticed the pause.
+        for (int entry = 0; entry < 2; entry++) {
+            long tip = awaitBootstrapped(port);
+            Awaitility.await("the next empty entry")
+                    .atMost(PATIENCE_S, TimeUnit.SECONDS)
+                    .pollInterval(500, TimeUnit.MILLISECONDS)
+                    .until(() -> awaitBootstrapped(port) > tip);
+        }
+
+        assertThat(status(port).term()).isEqualTo(term);
+    }
+
+    private StatusAnswer status(int port) throws InterruptedException {
+        return StatusProbe.ask(voters(port), clusterId, QuorumRpc.GRPC).get(0).answer();
     }
 
     @Test

@@ -11,9 +11,13 @@ import java.util.List;
 import java.util.Objects;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.netty.NettyRpcProxy;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.ProtoUtils;
@@ -55,14 +59,33 @@ class QuorumSyncTest {
                     .anyMatch(path -> path.getParent().equals(group.resolve("tmp")))
                     .contains(group);
 
-            quorum.servers().stream()
-                    .map(QuorumServer::nodeId)
-                    .filter(id -> id != away)
-                    .forEach(quorum::kill);
-            assertThat(syncedBy(() -> askForVote(quorum, leader, away)))
-                    .as("a vote")
-                    .contains(group.resolve("current"));
+            onlyVotesAreSynced(quorum, leader, away);
         }
+    }
+
+    @Test
+    void votesAreSyncedWithNettyToo() throws Exception {
+        try (QuorumHarness quorum = new QuorumHarness(
+                folder, 3, id -> new ScriptedDecisions(), QuorumRpc.NETTY, NodeClock.SYSTEM, QuorumFaultTest.PURGING)) {
+            onlyVotesAreSynced(
+                    quorum, quorum.leader().nodeId(), quorum.follower().nodeId());
+        }
+    }
+
+    /** A pre-vote changes no file, and a sync on a busy disk can take longer than a candidate waits. */
+    private void onlyVotesAreSynced(QuorumHarness quorum, int candidate, int voter) throws IOException {
+        quorum.converged();
+        quorum.servers().stream()
+                .map(QuorumServer::nodeId)
+                .filter(id -> id != voter)
+                .forEach(quorum::kill);
+        Path current = group(quorum, voter).resolve("current");
+        assertThat(syncedBy(() -> askForVote(quorum, candidate, voter, false)))
+                .as("a vote")
+                .contains(current);
+        assertThat(syncedBy(() -> askForVote(quorum, candidate, voter, true)))
+                .as("a pre-vote")
+                .doesNotContain(current);
     }
 
     private static void purgeBeyond(long index, QuorumHarness quorum) throws IOException {
@@ -79,7 +102,7 @@ class QuorumSyncTest {
         }
     }
 
-    private static void askForVote(QuorumHarness quorum, int candidate, int voter) {
+    private static void askForVote(QuorumHarness quorum, int candidate, int voter, boolean preVote) throws IOException {
         QuorumServer server = quorum.server(voter);
         RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
@@ -88,11 +111,30 @@ class QuorumSyncTest {
                         .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
                                 server.division().getGroup().getGroupId())))
                 .setCandidateTerm(server.status().term() + 1)
+                .setPreVote(preVote)
                 .build();
-        ManagedChannel channel = NettyChannelBuilder.forTarget(
-                        server.division().getPeer().getAddress())
-                .usePlaintext()
-                .build();
+        if (quorum.rpc() == QuorumRpc.NETTY) {
+            sendWithNetty(server.division().getPeer(), request);
+        } else {
+            sendWithGrpc(server.division().getPeer(), request);
+        }
+    }
+
+    private static void sendWithNetty(RaftPeer to, RequestVoteRequestProto request) throws IOException {
+        try (NettyRpcProxy.PeerMap peers = new NettyRpcProxy.PeerMap("test", new RaftProperties())) {
+            peers.addRaftPeers(List.of(to));
+            peers.getProxy(to.getId())
+                    .send(
+                            request.getServerRequest(),
+                            RaftNettyServerRequestProto.newBuilder()
+                                    .setRequestVoteRequest(request)
+                                    .build());
+        }
+    }
+
+    private static void sendWithGrpc(RaftPeer to, RequestVoteRequestProto request) {
+        ManagedChannel channel =
+                NettyChannelBuilder.forTarget(to.getAddress()).usePlaintext().build();
         try {
             RaftServerProtocolServiceGrpc.newBlockingStub(channel).requestVote(request);
         } finally {
@@ -110,6 +152,9 @@ class QuorumSyncTest {
         try (Recording recording = new Recording()) {
             recording.enable("jdk.FileForce").withoutThreshold().withoutStackTrace();
             recording.start();
+            // Java 17's recorder pools repeated paths, and only a thread that has recorded before resets that pool for
+            // a new recording. Without this sync, one on a new thread could be recorded without its path.
+            QuorumStorage.sync(folder);
             step.take();
             recording.dump(file);
         }
