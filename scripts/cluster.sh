@@ -394,12 +394,20 @@ ready_or_any_dead() {
   return 1
 }
 
-# Waits until node $1 is ready. The nodes "$@" were started together.
+# Succeeds if more than two processes for each core have wanted to run during the last minute.
+is_overloaded() { [[ -r /proc/loadavg && $(cut -d . -f 1 /proc/loadavg) -gt $((2 * $(nproc))) ]]; }
+
+# Waits until node $1 is ready. The nodes "$@" were started together. An overloaded machine gets five times the default.
 await_ready() {
-  local id=$1 logs reason DEAD=
+  local id=$1 logs reason DEAD='' round=1
   logs=$(log_directory_of "$id")
-  wait_for "$START_TIMEOUT_S" ready_or_any_dead "$@" \
-    || die "node $id is not ready after $START_TIMEOUT_S s: $(last_word_of "$id"); see $logs"
+  until wait_for "$START_TIMEOUT_S" ready_or_any_dead "$@"; do
+    if [[ -n ${TIDEMARK_START_TIMEOUT_S:-} || $round -eq 5 ]] || ! is_overloaded; then
+      die "node $id is not ready after $((round * START_TIMEOUT_S)) s: $(last_word_of "$id"); see $logs"
+    fi
+    round=$((round + 1))
+    echo "node $id is not ready yet, and this machine is overloaded: waiting on"
+  done
   if [[ -n $DEAD ]]; then
     logs=$(log_directory_of "$DEAD")
     reason=$(last_line "$logs/stderr.log")

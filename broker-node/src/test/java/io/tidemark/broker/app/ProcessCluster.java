@@ -88,11 +88,20 @@ final class ProcessCluster implements AutoCloseable {
         return run("cluster.sh", arguments);
     }
 
+    /** Lets the command take up to that many seconds. */
+    Run cluster(String arguments, int seconds) throws IOException, InterruptedException {
+        return run(command(SCRIPTS.resolve("cluster.sh"), arguments), NodeClasses.environment(), data, seconds);
+    }
+
     Run run(String script, String arguments) throws IOException, InterruptedException {
         return run(SCRIPTS.resolve(script), arguments, NodeClasses.environment());
     }
 
     Run run(Path script, String arguments, Map<String, String> environment) throws IOException, InterruptedException {
+        return run(command(script, arguments), environment, data, 180);
+    }
+
+    private List<String> command(Path script, String arguments) {
         List<String> command = new ArrayList<>(List.of(
                 script.toString(),
                 "--inventory",
@@ -100,7 +109,7 @@ final class ProcessCluster implements AutoCloseable {
                 "--data",
                 data.resolve("cluster").toString()));
         command.addAll(List.of(arguments.split(" ")));
-        return run(command, environment, data, 180);
+        return command;
     }
 
     static Run run(List<String> command, Map<String, String> environment, Path data, int seconds)
