@@ -42,11 +42,13 @@ import java.util.TreeMap;
  * at a busy controller. Two heartbeats at their usual interval come from a live process behind a firewall that refuses
  * connections.
  *
- * <p>The connection with the broker's heartbeats is the second witness ({@link Line}). The kernel ends it when the process
- * dies, so no broker is gone while it is open, or before it has carried a heartbeat. A broker has hung up if it has ended
- * abruptly. If the idle connection has ended too, both directions have failed, so no further heartbeat is awaited. If no
- * idle connection stood, as behind a firewall, the broker gets two intervals to connect again. A hang-up counts for nothing
- * if several brokers have hung up: the fault may then be near this controller.
+ * <p>The connection with the broker's heartbeats is the second witness ({@link Line}). The kernel ends it when the
+ * process dies, so no broker is gone while that connection is open, or before it has carried a heartbeat. A broker has
+ * hung up if that connection has ended abruptly.
+ *
+ * <p>If the idle connection to such a broker has ended too, both directions have failed, so no further heartbeat is
+ * awaited. If no idle connection stood, as behind a firewall, the broker gets two intervals to connect again. Neither
+ * holds if several brokers have hung up: the fault may then be near this controller.
  *
  * <p>Not thread-safe; its owner serializes the calls. Times are monotonic.
  */

@@ -92,7 +92,7 @@ public final class QuorumHarness implements AutoCloseable {
 
     /**
      * Starts a quorum with the real rules. They fence brokers after {@code sessionMs} of silence, 400 or more, or when
-     * the inter-broker listener refuses connections and a heartbeat is missing; heartbeats are due every 250 ms, or
+     * the inter-broker listener goes away and a heartbeat is missing; heartbeats are due every 250 ms, or
      * every quarter of a shorter session.
      */
     public static QuorumHarness withCore(Path root, int controllers, long sessionMs) {

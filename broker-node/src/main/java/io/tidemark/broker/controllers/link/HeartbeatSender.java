@@ -27,8 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the broker's heartbeats on a thread and connections of its own, so that no other work of the broker can delay
  * them (B5). One is sent at every interval, even if a few earlier ones are unanswered: a slow controller must hear from
- * this broker, too. While the current controller does not answer, the other controllers are asked, too,
- * one at each interval.
+ * this broker. While the current controller does not answer, the other controllers are asked, too, one at each interval.
  *
  * <p>A heartbeat that fails is retried soon, to find the next active controller. Only one retry is under way at a time.
  * Otherwise every interval would add a chain of retries, and these would keep a busy controller from recovering.
