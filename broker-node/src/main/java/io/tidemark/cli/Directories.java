@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -28,8 +29,12 @@ record Directories(Cluster cluster, int broker) {
 
     /** By path. */
     Map<String, LogDirDescription> all() {
+        return all(cluster.admin);
+    }
+
+    Map<String, LogDirDescription> all(Admin admin) {
         return new TreeMap<>(cluster.await(
-                cluster.admin.describeLogDirs(List.of(broker)).descriptions().get(broker)));
+                admin.describeLogDirs(List.of(broker)).descriptions().get(broker)));
     }
 
     /** Returns the broker's spelling of a path. A relative one may be the end of exactly one directory. */

@@ -1,9 +1,16 @@
 package io.tidemark.cli;
 
+import com.google.common.collect.Maps;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.DiskFill;
+import io.tidemark.model.metadata.HiddenName;
+import io.tidemark.model.metadata.OwnResource;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -25,30 +32,51 @@ final class DiskList extends ClientCommand {
                 "logBytes",
                 "freeBytes",
                 "totalBytes",
-                "usedPercent");
-        for (int id : new TreeSet<>(broker == null ? cluster.liveBrokers() : List.of(broker))) {
-            new Directories(cluster, id).all().forEach((path, disk) -> {
-                if (disk.error() != null) {
-                    table.row(id, path, "offline", disk.isCordoned(), null, null, null, null, null, null);
-                    return;
-                }
-                table.row(
-                        id,
-                        path,
-                        "online",
-                        disk.isCordoned(),
-                        Directories.logs(disk, false),
-                        Directories.logs(disk, true),
-                        bytes(disk.replicaInfos().values().stream()
-                                .mapToLong(ReplicaInfo::size)
-                                .sum()),
-                        bytes(disk.usableBytes().orElse(-1)),
-                        bytes(disk.totalBytes().orElse(-1)),
-                        percent(DiskFill.percent(
-                                disk.totalBytes().orElse(-1), disk.usableBytes().orElse(0))));
-            });
+                "usedPercent",
+                "deletedReplicas",
+                "deletedBytes");
+        try (Admin admin = Admin.create(cluster.settings(Map.of("client.id", OwnResource.ALL_LOGS_CLIENT)))) {
+            for (int id : new TreeSet<>(broker == null ? cluster.liveBrokers() : List.of(broker))) {
+                new Directories(cluster, id).all(admin).forEach((path, disk) -> row(table, id, path, disk));
+            }
         }
         print(table);
+    }
+
+    private void row(Table table, int id, String path, LogDirDescription disk) {
+        if (disk.error() != null) {
+            table.row(id, path, "offline", disk.isCordoned(), null, null, null, null, null, null, null, null);
+            return;
+        }
+        Collection<ReplicaInfo> visible = logs(disk, false);
+        Collection<ReplicaInfo> deleted = logs(disk, true);
+        table.row(
+                id,
+                path,
+                "online",
+                disk.isCordoned(),
+                count(visible, false),
+                count(visible, true),
+                size(visible),
+                bytes(disk.usableBytes().orElse(-1)),
+                bytes(disk.totalBytes().orElse(-1)),
+                percent(DiskFill.percent(
+                        disk.totalBytes().orElse(-1), disk.usableBytes().orElse(0))),
+                count(deleted, false),
+                size(deleted));
+    }
+
+    private static Collection<ReplicaInfo> logs(LogDirDescription disk, boolean deleted) {
+        return Maps.filterKeys(disk.replicaInfos(), log -> HiddenName.is(log.topic()) == deleted)
+                .values();
+    }
+
+    private static long count(Collection<ReplicaInfo> logs, boolean future) {
+        return logs.stream().filter(log -> log.isFuture() == future).count();
+    }
+
+    private Object size(Collection<ReplicaInfo> logs) {
+        return bytes(logs.stream().mapToLong(ReplicaInfo::size).sum());
     }
 
     private Object percent(int percent) {

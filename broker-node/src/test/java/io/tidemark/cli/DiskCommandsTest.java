@@ -16,6 +16,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -121,6 +125,30 @@ class DiskCommandsTest {
         run(0, "topic delete orders --yes");
         await().until(() -> run(0, "topic deleted").contains("orders"));
         assertThat(run(2, "disk forget 1 a")).contains("last copy: some of the deleted topic orders");
+    }
+
+    @Test
+    void listCountsWhatDeletedTopicsOccupyAndKafkasClientsSeeNothingOfThem() throws Exception {
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("orders", 1, "key", "value")).get();
+        }
+        List<String> bytes = column("logBytes");
+        assertThat(bytes).anyMatch(size -> !size.equals("0"));
+
+        run(0, "topic delete orders --yes");
+
+        awaitColumn("deletedReplicas", "1", "1", "1");
+        assertThat(column("deletedBytes")).isEqualTo(bytes);
+        assertThat(column("logBytes")).containsOnly("0");
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+            assertThat(admin.describeLogDirs(List.of(1))
+                            .allDescriptions()
+                            .get()
+                            .get(1)
+                            .values())
+                    .allMatch(disk -> disk.replicaInfos().isEmpty());
+        }
     }
 
     @Test

@@ -36,6 +36,9 @@ public final class OwnResource {
     /** Changes nothing, and fails with REASSIGNMENT_IN_PROGRESS while the directory has replicas, also of deleted topics. */
     public static final String DISK_EMPTY = "~disk.empty";
 
+    /** DescribeLogDirs shows a client with this id the logs of deleted topics too, under their {@link HiddenName}. */
+    public static final String ALL_LOGS_CLIENT = "tidemark~all-logs";
+
     /**
      * @param nameTaken true if another topic has the name now
      * @param absentBrokers they have replicas, and cannot erase them until they are back

@@ -12,6 +12,7 @@ import io.tidemark.broker.storage.log.LogCopy;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.OwnResource;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,6 +46,7 @@ public record DescribeLogDirsHandler(
     public void handle(Call call) {
         Predicate<LogName> asked = asked(((DescribeLogDirsRequest) call.body()).data());
         BrokerDisks disks = image.get().disks().of(brokerId);
+        boolean seesHidden = OwnResource.ALL_LOGS_CLIENT.equals(call.header().clientId());
         List<Row> found = new ArrayList<>();
         Gather gather = Gather.of(
                 partitions,
@@ -58,7 +60,7 @@ public record DescribeLogDirsHandler(
             loop.execute(() -> {
                 List<Row> here = new ArrayList<>();
                 loop.hosts().stream()
-                        .filter(host -> !host.hidden() && asked.test(host.name()))
+                        .filter(host -> (seesHidden || !host.hidden()) && asked.test(host.name()))
                         .forEach(host -> describe(host, disks, here));
                 gather.done(() -> found.addAll(here));
             });

@@ -23,14 +23,6 @@ final class Loads {
     /** Four reports are missing by then. */
     private static final long STALE_MS = 120_000;
 
-    /** Files of a purged log that are still there after this long are not expected to go. */
-    private static final long ERASING_MS = 120_000;
-
-    /** The room that purged logs still take, although their broker lists them no more. */
-    record Erasing(long bytes, long untilMs) {
-        static final Erasing NONE = new Erasing(0, 0);
-    }
-
     /** @param logBytes the sum of {@code bytes} */
     record OfBroker(
             long epoch,
@@ -39,7 +31,7 @@ final class Loads {
             long moveRate,
             Map<PartitionId, Long> bytes,
             long logBytes,
-            Erasing erasing) {}
+            List<Volume> volumes) {}
 
     /** The figures of a partition's leaders. The averages begin at zero, so a new topic gains its weight slowly. */
     static final class OfPartition {
@@ -88,25 +80,10 @@ final class Loads {
             }
         }
         OfBroker last = of(broker, now);
-        Erasing erasing = last == null
-                ? Erasing.NONE
-                : erasing(image, last, bytes, part.disk().free() + sum, now.ms());
+        List<Volume> volumes =
+                Volume.of(image, broker.id(), part.disk(), bytes, last == null ? List.of() : last.volumes(), now.ms());
         brokers.put(
-                broker.id(), new OfBroker(broker.epoch(), now.ms(), part.disk(), part.moveRate(), bytes, sum, erasing));
-    }
-
-    /** @param accounted the bytes that are free or in listed logs; files that await their removal are neither */
-    private static Erasing erasing(
-            ClusterImage image, OfBroker last, Map<PartitionId, Long> listed, long accounted, long nowMs) {
-        long purged = last.bytes().entrySet().stream()
-                .filter(log -> !listed.containsKey(log.getKey()) && image.partition(log.getKey()) == null)
-                .mapToLong(Map.Entry::getValue)
-                .sum();
-        long earlier = nowMs < last.erasing().untilMs() ? last.erasing().bytes() : 0;
-        long missing = last.disk().free() + last.logBytes() - accounted;
-        return new Erasing(
-                Math.max(0, earlier + Math.min(purged, missing)),
-                purged > 0 ? nowMs + ERASING_MS : last.erasing().untilMs());
+                broker.id(), new OfBroker(broker.epoch(), now.ms(), part.disk(), part.moveRate(), bytes, sum, volumes));
     }
 
     private void note(ReplicaLoad row, boolean leads, long nowMs) {

@@ -9,11 +9,11 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** Decides which deleted topics go for good (R7.87). */
 final class Purges {
@@ -45,31 +45,33 @@ final class Purges {
                         "deleted topics have more than " + MOST_HIDDEN_PARTITIONS + " partitions"))
                 .or(() -> new TreeMap<>(image.brokers())
                         .values().stream()
-                                .flatMap(broker -> forRoom(image, hidden, broker.id(), loads.of(broker, now)).stream())
+                                .flatMap(broker -> forRoom(image, hidden, broker.id(), loads.of(broker, now)))
                                 .findFirst());
     }
 
-    private static Optional<QuorumCommand.PurgeTopics> forRoom(
+    private static Stream<QuorumCommand.PurgeTopics> forRoom(
             ClusterImage image, List<Deletion> hidden, int broker, Loads.OfBroker report) {
-        if (report == null
-                || report.disk().used() <= Relief.BRIM && !report.disk().lacksReserve()) {
-            return Optional.empty();
-        }
+        List<Volume> volumes = report == null || hidden.isEmpty() ? List.of() : report.volumes();
+        String reason = (volumes.size() == 1 ? "the" : "a") + " disk of broker " + broker + " is nearly full";
+        return volumes.stream()
+                .filter(volume -> volume.figures().used() > Relief.BRIM
+                        || volume.figures().lacksReserve())
+                .flatMap(volume -> purge(forRoom(image, hidden, broker, volume), reason).stream());
+    }
+
+    private static List<Deletion> forRoom(ClusterImage image, List<Deletion> hidden, int broker, Volume volume) {
         ToLongFunction<Deletion> bytes = one -> image.anyTopic(one.topicId()).partitions().stream()
-                .mapToLong(state -> report.bytes().getOrDefault(state.id(), 0L))
+                .filter(state -> volume.stillHas(image, broker, state.id()))
+                .mapToLong(state -> volume.logs().getOrDefault(state.id(), 0L))
                 .sum();
-        QuorumQuery.DiskLoad disk = report.disk();
+        QuorumQuery.DirectoryLoad disk = volume.figures();
         // The report may be older than the last purge, or than the removal of its files.
-        long freed = report.erasing().bytes()
-                + report.bytes().entrySet().stream()
-                        .filter(log -> image.partition(log.getKey()) == null)
-                        .mapToLong(Map.Entry::getValue)
-                        .sum();
+        long freed = volume.erasing().bytes() + volume.bytes(id -> !volume.stillHas(image, broker, id));
+        // A disk that has lacked its reserve takes records again with a tenth more (G2.7).
+        long wanted = Math.max(disk.capacity() / 10, disk.lacksReserve() ? disk.reserve() + disk.reserve() / 10 : 0);
         boolean worthIt =
                 disk.lacksReserve() || hidden.stream().mapToLong(bytes).sum() >= disk.capacity() / 100;
-        return purge(
-                oldest(hidden, bytes, worthIt ? Math.max(1, disk.capacity() / 10 - disk.free()) - freed : 0),
-                "the disk of broker " + broker + " is nearly full");
+        return oldest(hidden, bytes, worthIt ? Math.max(1, wanted - disk.free()) - freed : 0);
     }
 
     private static List<Deletion> oldest(List<Deletion> hidden, ToLongFunction<Deletion> size, long needed) {

@@ -71,7 +71,7 @@ final class Room {
     }
 
     /** Stands in for the report of a broker whose version does not describe its directories. */
-    private static DirectoryLoad assumed(String id, long capacity, long free) {
+    static DirectoryLoad assumed(String id, long capacity, long free) {
         long reserve = DiskFill.automaticReserve(capacity);
         return new DirectoryLoad(id, id, capacity, free, reserve, free < reserve);
     }
