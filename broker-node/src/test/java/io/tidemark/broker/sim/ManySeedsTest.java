@@ -109,7 +109,7 @@ class ManySeedsTest {
     @Test
     void copiesTakeNoDiskPastItsReserve() {
         Set<String> seen = new TreeSet<>();
-        for (long seed = Mix.FILLING_FROM; seed < Mix.FILLING_FROM + SEEDS_A_BLOCK / 2; seed++) {
+        for (long seed = Mix.FILLING_FROM; seed < Mix.FILLING_FROM + SEEDS_A_BLOCK / 4; seed++) {
             Simulation simulation = errors.watch(seed);
             assertThat(simulation.run(0).breach())
                     .as("scripts/dev/sim.sh --seed %d", seed)

@@ -178,11 +178,17 @@ final class RestoreChecks {
         sim.trace().note("set aside", message);
         Matcher writer = WRITER.matcher(message);
         if (!message.contains("this broker led with them")
-                && !(writer.find() && writerDiscards(writer))
+                && !(writer.find() && (writerDiscards(writer) || writerLacksADisk(writer)))
                 && IntStream.rangeClosed(1, sim.profile().brokers())
                         .allMatch(id -> sim.machine(id).powerLostAt() < 0)) {
             sim.checks().breached(new Violation("set aside", "no broker has lost data, but " + message));
         }
+    }
+
+    /** A replica that was rebuilt on another disk has lost its log, although the failed disk has not returned yet (D8). */
+    private boolean writerLacksADisk(Matcher message) {
+        return sim.machine(Integer.parseInt(message.group("writer"))).volumes.stream()
+                .anyMatch(Volume::broken);
     }
 
     /** A follower may be quicker than a writer that has given way, and truncate first. */
