@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class BackupRecipeTest {
     private static final Path TREE = Path.of("..").toAbsolutePath().normalize();
-    private static final int PARTITIONS = 12;
+    private static final String TOPIC = ProcessCluster.TOPIC;
+    private static final int PARTITIONS = 6;
 
     @TempDir
     private Path root;
@@ -46,13 +47,20 @@ class BackupRecipeTest {
             write(cluster);
             assertThat(directories(cluster, 1))
                     .hasSize(2)
-                    .allSatisfy(disk -> assertThat(disk).isDirectoryContaining("glob:**/single-*"));
+                    .allSatisfy(disk -> assertThat(disk).isDirectoryContaining("glob:**/" + TOPIC + "-*"));
 
-            runFirstCommandsOf("Back up a running cluster", cluster);
+            List<String> identities = identities(cluster);
+
+            String output = runFirstCommandsOf("Back up a running cluster", cluster);
+            assertThat(root.resolve("backup").toFile().list())
+                    .as(output)
+                    .contains("node-1-1.tgz", "node-1-2.tgz", "node-2-1.tgz", "node-2-2.tgz", "node-3-1.tgz");
             cluster.succeeds("down");
             Files.move(root.resolve("cluster"), root.resolve("lost"));
             runFirstCommandsOf("Restore", cluster);
 
+            // The other replicas would make up for the records of a disk that was left out, but not for its id.
+            assertThat(identities(cluster)).isEqualTo(identities);
             assertThat(read(cluster))
                     .containsExactlyInAnyOrderElementsOf(IntStream.range(0, PARTITIONS)
                             .mapToObj(String::valueOf)
@@ -68,14 +76,23 @@ class BackupRecipeTest {
                 .toList();
     }
 
-    /** Each partition has a single replica, so that no other broker can make up for a disk that is left out. */
+    private static List<String> identities(ProcessCluster cluster) throws Exception {
+        List<String> all = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            for (Path disk : directories(cluster, id)) {
+                all.add(Files.readString(disk.resolve("meta.properties")));
+            }
+        }
+        return all;
+    }
+
     private static void write(ProcessCluster cluster) throws Exception {
         try (Admin admin = cluster.admin();
                 KafkaProducer<String, String> producer = cluster.producer()) {
-            NewTopic topic = new NewTopic("single", PARTITIONS, (short) 1).configs(Map.of("min.insync.replicas", "1"));
+            NewTopic topic = new NewTopic(TOPIC, PARTITIONS, (short) 3);
             admin.createTopics(List.of(topic)).all().get();
             for (int partition = 0; partition < PARTITIONS; partition++) {
-                producer.send(new ProducerRecord<>("single", partition, null, String.valueOf(partition)))
+                producer.send(new ProducerRecord<>(TOPIC, partition, null, String.valueOf(partition)))
                         .get();
             }
         }
@@ -88,7 +105,7 @@ class BackupRecipeTest {
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.assign(IntStream.range(0, PARTITIONS)
-                    .mapToObj(partition -> new TopicPartition("single", partition))
+                    .mapToObj(partition -> new TopicPartition(TOPIC, partition))
                     .toList());
             Awaitility.await()
                     .pollInSameThread()
@@ -101,7 +118,7 @@ class BackupRecipeTest {
         return values;
     }
 
-    private void runFirstCommandsOf(String heading, ProcessCluster cluster) throws Exception {
+    private String runFirstCommandsOf(String heading, ProcessCluster cluster) throws Exception {
         Matcher block = Pattern.compile("(?s)\n## " + heading + "\n.*?\n\n(    .*?)\n\n")
                 .matcher(Files.readString(TREE.resolve("docs/operating/backup.md")));
         assertThat(block.find()).as(heading).isTrue();
@@ -113,6 +130,7 @@ class BackupRecipeTest {
                 root,
                 900);
         assertThat(run.status()).as(run.output()).isZero();
+        return run.output();
     }
 
     /** The page's commands use the default inventory, so a script of the same name passes this one. */
