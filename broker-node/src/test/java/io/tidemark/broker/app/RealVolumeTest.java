@@ -116,7 +116,11 @@ class RealVolumeTest {
         appendAndSync(100);
         volume.fillPool();
         assertThatThrownBy(() -> appendAndSync(LARGE)).isInstanceOf(LostWritesException.class);
-        assertThatIOException().isThrownBy(directory::checkpointRecoveryPoints);
+        try {
+            directory.checkpointRecoveryPoints();
+        } catch (IOException e) {
+            // It succeeds only if it gets the block of a deleted file, for which the pool has room.
+        }
         endProcess();
         assertThatIOException().as("while the pool is full").isThrownBy(this::openLog);
         directory.close();

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Linux keeps the pages of a failed write in the cache and marks them clean. They read well, and no later sync writes
  * them. The last run may not have learned of the failure, so this check relies on no note of it. It compares the cache
- * with the device, writes what differs again, and cuts the file where that does not help. All methods block.
+ * with the device, writes what differs again, and has the log cut where that does not help. All methods block.
  */
 final class DeviceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceCheck.class);
@@ -32,29 +32,22 @@ final class DeviceCheck {
 
     private final Disk disk;
     private final Segment segment;
-    private final SegmentLog.CheckpointGuard guard;
     /** A batch begins here, and all bytes before it are synced. */
     private final int from;
 
     private final ByteBuffer cached;
     private final ByteBuffer stored;
 
-    private DeviceCheck(Disk disk, Segment segment, int from, SegmentLog.CheckpointGuard guard) {
+    private DeviceCheck(Disk disk, Segment segment, int from) {
         this.disk = disk;
         this.segment = segment;
-        this.guard = guard;
         this.from = from;
         this.cached = ByteBuffer.allocate(Math.min(BatchScanner.BULK, segment.size - from));
         this.stored = ByteBuffer.allocate(cached.capacity());
     }
 
     /** Returns false if writes are lost, so that the log must be recovered as after a loss of power. */
-    static boolean run(
-            PartitionId id,
-            SegmentList segments,
-            OffsetIndex index,
-            LogRecovery.Known known,
-            SegmentLog.CheckpointGuard guard)
+    static boolean run(PartitionId id, SegmentList segments, OffsetIndex index, LogRecovery.Known known)
             throws IOException {
         long synced = known.recoveryPoint();
         if (known.sameBoot()) {
@@ -64,7 +57,7 @@ final class DeviceCheck {
         for (Segment segment : List.copyOf(segments.from(synced))) {
             int from = positionOf(id, segment, index, synced);
             if (from < segment.size) {
-                DeviceCheck check = new DeviceCheck(segments.disk(), segment, from, guard);
+                DeviceCheck check = new DeviceCheck(segments.disk(), segment, from);
                 whole &= check.restore() && !(known.sameBoot() && check.hasHole());
             }
         }
@@ -86,12 +79,14 @@ final class DeviceCheck {
     /** Returns the position of the batch that contains {@code offset}, or of an earlier one. */
     private static int positionOf(PartitionId id, Segment segment, OffsetIndex index, long offset) throws IOException {
         int position = 0;
+        // The segment opens its own file later, or the kernel would report a failure to it that was made good since.
+        Segment view = segment.withIndex(List.of());
         try {
             Optional<IndexEntry> near = index.floor(id, segment.base(), offset);
-            if (near.isPresent() && LogScan.pointsAtBatch(segment, near.get(), false)) {
+            if (near.isPresent() && LogScan.pointsAtBatch(view, near.get(), false)) {
                 position = near.get().position();
             }
-            BatchScanner scanner = segment.scanner(position, BatchScanner.NEAR, Long.MAX_VALUE);
+            BatchScanner scanner = view.scanner(position, BatchScanner.NEAR, Long.MAX_VALUE);
             BatchHeader header = scanner.next();
             while (header != null && header.nextOffset() <= offset) {
                 position = scanner.position();
@@ -99,11 +94,13 @@ final class DeviceCheck {
             }
         } catch (UnreadableException e) {
             LOG.debug("{} is compared with the device from position {} on", segment.path(), position, e);
+        } finally {
+            view.release();
         }
         return position;
     }
 
-    /** Returns false if the file had to be cut. */
+    /** Returns false if bytes are lost. The segment then ends before them, and its file is still to be cut. */
     private boolean restore() throws IOException {
         int missing = compare(true);
         if (missing == NOWHERE) {
@@ -121,15 +118,12 @@ final class DeviceCheck {
             LOG.warn("a write to {} had failed: wrote it again from the page cache", segment.path());
             return true;
         }
-        guard.beforeLoss();
         LOG.warn("a write to {} has failed, and the disk lacks the records from position {} on", segment.path(), lost);
-        segment.file().truncate(lost);
-        segment.sync();
         segment.size = lost;
         return false;
     }
 
-    /** Uses a file of its own, because a failure does not end the segment here. */
+    /** Opens the file once more, because a failure of {@link Segment#sync} would be final. */
     private void sync() throws IOException {
         try (Disk.File file = disk.open(segment.path())) {
             file.sync();

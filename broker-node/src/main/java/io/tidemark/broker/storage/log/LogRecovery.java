@@ -117,7 +117,7 @@ public final class LogRecovery {
             // The first flush makes its name durable, and no record is durable before that.
             segments.create(known.logStart());
         }
-        if (!known.clean() && !known.newCache() && !DeviceCheck.run(id, segments, index, known, guard)) {
+        if (!known.clean() && !known.newCache() && !DeviceCheck.run(id, segments, index, known)) {
             known = known.withLostWrites();
         }
         Optional<EpochHistory> checkpointed = epochCheckpoint.read();
@@ -249,7 +249,8 @@ public final class LogRecovery {
                 continue;
             }
             long expectedEnd = segments.endOf(segment, end);
-            if (tail.damage() != null || expectedEnd != end) {
+            boolean notOnDevice = segment.size < segment.file().size();
+            if (tail.damage() != null || expectedEnd != end || notOnDevice) {
                 cutAt(segment, tail.position());
                 break;
             }

@@ -174,9 +174,11 @@ class FailedSyncTest {
     void logIsCutWhereWritingAgainDoesNotReachTheDevice() throws IOException {
         for (int seed = 0; seed < SEEDS; seed++) {
             failASync(seed);
+            long end = log.logEndOffset();
             open(withoutOverwrites(), BOOT, false);
-            assertThat(log.logEndOffset()).as("seed %d", seed).isGreaterThanOrEqualTo(2L * RECORDS);
-            assertThat(directory.state().doubted()).hasSize(1);
+            assertThat(log.logEndOffset()).as("seed %d", seed).isBetween(2L * RECORDS, end - 1);
+            // With fsync, nobody was told of these records.
+            assertThat(directory.state().doubted()).hasSize(settings.disk().synced() ? 0 : 1);
             assertLaterRecordsSurviveAMount();
         }
     }
