@@ -50,7 +50,7 @@ final class PlacementPool {
             : Integer.compare(a.replicas, b.replicas);
     private static final Comparator<Broker> IN_TURN = (a, b) -> Integer.compare(a.topicLeaders, b.topicLeaders);
     private static final Comparator<Broker> AS_LEADER =
-            IN_TURN.<Broker>thenComparingInt(broker -> broker.leaders).thenComparing(BY_REPLICAS);
+            IN_TURN.thenComparingInt(broker -> broker.leaders).thenComparing(BY_REPLICAS);
 
     private final List<Broker> brokers;
     private final Seeded chance;
