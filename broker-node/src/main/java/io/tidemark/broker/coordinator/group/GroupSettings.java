@@ -89,7 +89,14 @@ public final class GroupSettings {
     }
 
     GroupConfigManager configManager() {
-        return new GroupConfigManager(coordinator, share.limits());
+        return new GroupConfigManager(coordinator, share.limits()) {
+            /**
+             * A coordinator that shuts down would erase all configurations. Share partitions still run then, and would
+             * drop their pending dead letters as unwanted.
+             */
+            @Override
+            public void close() {}
+        };
     }
 
     /** The value of a key in the broker's properties; null if it is not set. */

@@ -45,6 +45,13 @@ class GroupConfigsTest {
     }
 
     @Test
+    void configurationsOutliveTheCoordinator() {
+        set(ShareSettings.LETTER_TOPIC, "dlq.g");
+        configs.manager().close();
+        assertThat(configs.of("g").orElseThrow().errorsDLQTopicName()).isEqualTo("dlq.g");
+    }
+
+    @Test
     void coordinatorReceivesEveryChange() {
         assertThat(configs.manager().groupConfig("g")).isEmpty();
         set(KEY, "50000");
