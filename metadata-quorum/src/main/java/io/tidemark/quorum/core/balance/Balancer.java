@@ -28,6 +28,7 @@ public final class Balancer {
     private record EarlyPurge(String words, long untilMs) {}
 
     private final Loads loads;
+    private final FreshReports fresh = new FreshReports();
     private Timers timers;
     private ClusterImage seen = ClusterImage.EMPTY;
     private long passMs;
@@ -44,6 +45,7 @@ public final class Balancer {
     public long reported(ClusterImage image, QuorumQuery.Load part, MonoTime now) {
         busy |= loads.of(image.broker(part.brokerId()), now) == null;
         loads.take(image, part, now);
+        fresh.received(image, part, now);
         return image.reassigning().stream()
                 .map(image::partition)
                 .filter(state -> state.placing().moving()
@@ -63,6 +65,7 @@ public final class Balancer {
                 .mapToLong(id -> image.partitionsOf(id).size())
                 .sum();
         if (image.level() < MetadataLevel.BALANCER
+                || fresh.areAwaited(image, now)
                 || now.ms() - passMs < (busy || news ? SOON_MS * (1 + replicas / LARGE) : PASS_MS)) {
             return List.of();
         }

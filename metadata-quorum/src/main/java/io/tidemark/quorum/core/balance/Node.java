@@ -47,10 +47,14 @@ final class Node {
         return capacity() <= 0 ? 0 : (double) used / capacity();
     }
 
-    /** True if one of its directories, and also the broker as a whole, stays below that fraction with the replica. */
+    /**
+     * True if one of its directories stays below that fraction with the replica. So must the broker as a whole, unless the
+     * replica has to leave its own broker: a large full disk must not keep it from a small empty one.
+     */
     boolean hasRoom(Part part, double limit) {
         return room.takes(part, limit)
                 && (capacity() <= 0
+                        || limit >= Relief.BRIM && report.disk().directories().size() > 1
                         || !report.disk().lacksReserve() && used + leaving + part.bytes < limit * capacity());
     }
 

@@ -90,6 +90,7 @@ public final class RunningMoves {
     private void tellOfWaitingCopy(Node node) {
         node.room.waiting().entrySet().stream()
                 .filter(copy -> node.present
+                        && node.report != null
                         && copy.getValue() > 0
                         && !copy.getKey().state.isMovingTo(node.id))
                 .findFirst()
@@ -109,8 +110,7 @@ public final class RunningMoves {
             return Optional.of("is lost");
         } else if (to.retiring) {
             return Optional.of("retires");
-        } else if (to.room.usedAround(move.part()) > Relief.BRIM
-                || to.room.waiting().containsKey(move.part())) {
+        } else if (lacksRoom(to, move.part())) {
             timers.failedForRoomAt.put(move.part().state.id(), nowMs);
             return Optional.of("would have a full disk");
         } else if (move.reason() == MoveReason.RETIRE && move.from().present && !move.from().retiring) {
@@ -120,6 +120,12 @@ public final class RunningMoves {
             return Optional.of("has copied nothing for " + Quantities.time(STALLED_MS));
         }
         return Optional.empty();
+    }
+
+    /** Without a report of the target, the bytes that it has copied would count twice. */
+    private static boolean lacksRoom(Node to, Part part) {
+        return to.report != null
+                && (to.room.usedAround(part) > Relief.BRIM || to.room.waiting().containsKey(part));
     }
 
     /** The copy is done. Returns the move that can end now: this one, or one that replaces a lost replica instead. */

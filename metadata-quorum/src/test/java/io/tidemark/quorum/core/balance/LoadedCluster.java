@@ -54,6 +54,8 @@ final class LoadedCluster {
     final Map<PartitionId, Traffic> traffic = new HashMap<>();
     /** Targets that copy nothing. */
     final Set<Integer> stuck = new HashSet<>();
+    /** Brokers whose reports are late. */
+    final Set<Integer> silent = new HashSet<>();
 
     final List<String> causes = new ArrayList<>();
     ClusterImage image = ClusterImage.EMPTY;
@@ -301,7 +303,7 @@ final class LoadedCluster {
         nowMs += ms;
         copy(ms);
         disks.keySet().stream()
-                .filter(id -> image.broker(id) != null && image.broker(id).active())
+                .filter(id -> image.broker(id) != null && image.broker(id).active() && !silent.contains(id))
                 .forEach(this::sendLoads);
         balancer.due(image, new MonoTime(nowMs), new WallTime(nowMs)).forEach(this::run);
     }

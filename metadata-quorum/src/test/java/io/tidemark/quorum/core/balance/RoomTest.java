@@ -72,6 +72,67 @@ class RoomTest {
     }
 
     @Test
+    void retirementWaitsForThePresentSizes() {
+        secondBroker(140, 83, 69);
+        c.topic("t", 1, 0, 1);
+        c.minutes(1);
+        c.traffic.put(state("t").id(), new LoadedCluster.Traffic(123 * MIB, 0, 0));
+        retireFirst();
+
+        c.silent.add(1);
+        c.step(1_000);
+        c.silent.clear();
+        c.step(1_000);
+
+        assertThat(c.causes).noneMatch(cause -> cause.contains("empties broker 1"));
+    }
+
+    @Test
+    void retirementDoesNotWaitLongForTheReportOfThatBroker() {
+        secondBroker(140, 83, 69);
+        c.topic("t", 1, MIB, 1);
+        c.stuck.add(2);
+        c.minutes(1);
+        retireFirst();
+
+        c.silent.add(1);
+        c.step(1_000);
+        c.step(5_000);
+
+        assertThat(state("t").adding()).containsExactly(2);
+    }
+
+    @Test
+    void retirementUsesASmallDiskBesideALargeFullOne() {
+        c.addWithDisks(1_000 * MIB, 200 * MIB);
+        c.ballast.put("2a", 980 * MIB);
+        c.topic("t", 1, 123 * MIB, 1);
+        retireFirst();
+
+        c.minutes(2);
+
+        assertThat(directories("t")).containsExactly("2b");
+    }
+
+    /** The metadata shows the disk with the bytes that were copied, and only a report says that these are the replica's. */
+    @Test
+    void newControllerKeepsAMoveWhoseTargetHasNotReportedYet() {
+        secondBroker(1_000, 900, 300);
+        c.topic("t", 1, 500 * MIB, 1);
+        retireFirst();
+        c.step(1_000);
+        c.step(4_500);
+        c.stuck.add(2);
+
+        c.changeController();
+        c.silent.add(2);
+        c.step(5_000);
+        c.step(5_000);
+
+        assertThat(state("t").adding()).containsExactly(2);
+    }
+
+    @Test
     void replicaLandsWhereItFitsAlthoughNewPartitionsWentThere() {
         secondBroker(1_000, 900, 400);
         c.minutes(1);
