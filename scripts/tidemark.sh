@@ -101,6 +101,9 @@ standalone() {
   exec "${NODE[@]}" io.tidemark.broker.app.DevelopmentMain "$config" "$port" "$data/node.properties"
 }
 
+# Below this comment a node lets a line turn off what an earlier one asks for (io.tidemark.config.CancelledSafeguards).
+OVERRIDES='# The lines below come from --override.'
+
 start() {
   local daemon=no file='' overrides=() logs=${LOG_DIR:-$STATE/logs}
   [[ $* != --from-env ]] || start_from_env
@@ -127,7 +130,7 @@ start() {
   if [[ ${#overrides[@]} -gt 0 ]]; then
     # A file of its own for each process, which nobody else reads: it may have passwords.
     mkdir -p "$logs/tmp"
-    (umask 077 && { cat "$file"; printf '\n'; printf '%s\n' "${overrides[@]}"; } >"$logs/tmp/node-$$.properties")
+    (umask 077 && { cat "$file"; printf '%s\n' '' '' "$OVERRIDES" "${overrides[@]}"; } >"$logs/tmp/node-$$.properties")
     file=$logs/tmp/node-$$.properties
   fi
   mkdir -p "${TIDEMARK_TMP:-$logs/tmp}"

@@ -32,6 +32,7 @@ public final class ConfigReader {
     private final Map<String, String> computed = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> cancelled = new ArrayList<>();
 
     /** @param source name of these properties in messages, such as the file's name */
     public ConfigReader(String source, Map<String, String> values) {
@@ -43,14 +44,17 @@ public final class ConfigReader {
     public static ConfigReader load(Path file) {
         RepeatedKeys properties = new RepeatedKeys();
         Map<String, String> written;
+        List<String> cancelled;
         try {
             written = SavedText.withHome(SavedText.properties(file, properties));
+            cancelled = properties.repeated.isEmpty() ? List.of() : CancelledSafeguards.in(file);
         } catch (NoSuchFileException e) {
             throw new ConfigException(file.toString(), List.of("the file does not exist"));
         } catch (IOException | IllegalArgumentException e) {
             throw new ConfigException(file.toString(), List.of("cannot be read: " + e.getMessage()));
         }
         ConfigReader reader = new ConfigReader(file.toString(), written);
+        reader.cancelled.addAll(cancelled);
         if (!properties.repeated.isEmpty()) {
             reader.warnings.add(
                     "given more than once, and the last value counts: " + String.join(", ", properties.repeated));
@@ -80,6 +84,11 @@ public final class ConfigReader {
 
     String source() {
         return source;
+    }
+
+    /** Returns the file's {@link CancelledSafeguards}, which are problems only for a node. */
+    List<String> cancelled() {
+        return List.copyOf(cancelled);
     }
 
     /** Returns the keys that were read so far. */

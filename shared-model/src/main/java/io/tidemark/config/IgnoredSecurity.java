@@ -37,6 +37,7 @@ final class IgnoredSecurity {
                                                 || KnownKeys.closest(key).isEmpty()))
                         .ifPresent(problem -> reader.refuse(key, problem)));
         refuseUnmappedQuorum(reader, ports);
+        reader.cancelled().forEach(reader::problem);
     }
 
     private static Optional<String> swallowed(String value) {
@@ -104,14 +105,16 @@ final class IgnoredSecurity {
             reader.problem("listeners: the controller would listen on " + bindHost + ", its host in"
                     + " controller.quorum.voters, and not only on " + asked + "; give both keys the same host");
         }
-        if (alone
-                && Safeguards.asks(Safeguards.PER_ADDRESS, reader.peek(Safeguards.PER_ADDRESS))
-                && security.quorumListener().isEmpty()
-                && !Loopback.is(bindHost)) {
-            reader.refuse(
-                    Safeguards.PER_ADDRESS,
-                    "the controllers' port has no list of allowed addresses; set the key only for brokers, and protect"
-                            + " that port with a firewall or with certificates");
+        for (String key : List.of(Safeguards.PER_ADDRESS, Safeguards.PER_ADDRESS + ".overrides")) {
+            if (alone
+                    && Safeguards.asks(key, reader.peek(key))
+                    && security.quorumListener().isEmpty()
+                    && !Loopback.is(bindHost)) {
+                reader.refuse(
+                        key,
+                        "the controllers' port has no list of allowed addresses; set the key only for brokers, and"
+                                + " protect that port with a firewall or with certificates");
+            }
         }
     }
 }

@@ -20,15 +20,19 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
     private static final Pattern TLS =
             words("m?tls|ssl|x509|certs?|certificates?|(key|trust)\\.?stores?|encrypt(ion|ed)?");
     private static final Pattern ACLS = words("acls?|rbac|authz|authori[sz](er|ation)|super\\.?users?|principals?");
-    private static final Pattern CREDENTIALS = words("users?|usernames?|passwords?|passwd|credentials?");
+    private static final Pattern CREDENTIALS =
+            words("users?|usernames?|passwords?|passwd|pass|pwd|secret|credentials?");
     private static final Pattern LOGIN = words("sasl|jaas|scram|gssapi|kerberos|krb5|keytab|oauth(bearer)?|oidc|ldap"
             + "|authn?|authenticat(e|ion|or)|login|secured?|security|token");
     private static final Pattern ADDRESS = Pattern.compile(
-            "host\\.name|(.*\\.)?(bind|listen|listener)\\.(address|addr|host|ip|interface)|bind|listen|interface");
+            "host\\.name|(.*\\.)?(bind|listen|listener)\\.(address|addr|host|ip|interface)|(.*\\.)?bind|listen|interface");
     private static final Pattern CALLERS =
             words("(allow|white|deny|black|block)\\.?list|allowed\\.(ips?|hosts|addresses)");
     private static final Pattern SECURED_VALUE =
             Pattern.compile("(?i)(ssl|sasl_plaintext)://|:(sasl_|ssl\\b)|LoginModule\\s|\\.\\w*Authorizer$");
+
+    /** The value of such a key is a name, as in a file of variables that the node shares with its clients. */
+    private static final Pattern NAMES = words("topics?|group\\.id|user\\.([ug]?id|home)");
 
     private static final Pattern OF_LISTENER = Pattern.compile("(.*\\.)?listeners?\\..*\\.(ssl|sasl)\\..*");
     /** A key with such a word asks for protection by being false. */
@@ -64,7 +68,11 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
             return Optional.of("this line asks for protection, but has no value; put a plain = between key and value");
         }
         Optional<String> meant = Safeguards.meant(dotted);
-        if (meant.isPresent() && (!Safeguards.asks(meant.get(), value) || repeats(dotted, meant.get(), value))) {
+        // The value of a key such as listeners.file is in that file.
+        boolean inAFile = meant.isPresent() && dotted.equals(meant.get() + ".file") && value.startsWith("/");
+        if (meant.isPresent()
+                && !inAFile
+                && (!Safeguards.asks(meant.get(), value) || repeats(dotted, meant.get(), value))) {
             return Optional.empty();
         }
         return meant.map(known -> "did you mean " + known + "?" + ofListener(dotted))
@@ -104,6 +112,10 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
             return TLS_REMEDY;
         } else if (ACLS.matcher(dotted).find()) {
             return "for ACLs, set authorizer.class.name and super.users";
+        } else if (NAMES.matcher(dotted).find() && !bare.matches("true|yes|on")) {
+            return null;
+        } else if (namesAProtocol(dotted, bare)) {
+            return bare.equals("ssl") ? TLS_REMEDY : LOGIN_REMEDY;
         }
         return Stream.of(LOGIN, CREDENTIALS)
                                 .anyMatch(words -> words.matcher(dotted).find())
@@ -118,15 +130,19 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
                 : !Safeguards.isOn(bare) || bare.contains("plaintext") && !bare.matches(".*(ssl|sasl).*");
     }
 
+    private static boolean namesAProtocol(String dotted, String bare) {
+        return dotted.endsWith("protocol") && bare.matches("ssl|sasl_(ssl|plaintext)");
+    }
+
     private static boolean isNo(String bare) {
         return bare.matches("no|false|off|0");
     }
 
     /** True if the node has what the key asks for, by other keys or by a plug-in that reads this one. */
     private boolean isInEffect(String dotted, String value) {
-        // These two keys of clients are common in the files of brokers.
-        if (dotted.equals("security.protocol")) {
-            String bare = Safeguards.bare(value);
+        String bare = Safeguards.bare(value);
+        // These keys of clients are common in the files of brokers.
+        if (dotted.equals("security.protocol") || namesAProtocol(dotted, bare)) {
             return ports.offerClients(protocol ->
                     (protocol.encrypted() || !bare.contains("ssl")) && (protocol.logsIn() || !bare.contains("sasl")));
         } else if (dotted.equals("sasl.mechanism")) {

@@ -99,6 +99,21 @@ class IgnoredSecurityTest {
             PLAINTEXT,CONTROL:SSL | controller.listener.names=SSL & listeners=OUTER://:9092 | no entry for SSL
             PLAINTEXT | process.roles=controller & controller.quorum.voters=1@10.0.0.5:9093 & max.connections.per.ip=0 | firewall
             PLAINTEXT | process.roles=controller & ssl.keystore.location=/k.jks | no listener has TLS
+            PLAINTEXT | process.roles=controller & controller.quorum.voters=1@10.0.0.5:9093 & max.connections.per.ip.overrides=10.0.0.6:0 | firewall
+            PLAINTEXT | ssl.keystore.certificate.chain=-----BEGIN       | no listener has TLS
+            PLAINTEXT | sasl.oauthbearer.expected.audience=kafka        | no listener has a login
+            PLAINTEXT | listeners.file=/run/secrets/listeners           | did you mean listeners?
+            PLAINTEXT | inter.broker.protocol=SASL_PLAINTEXT            | listener.security.protocol.map
+            SSL       | client.protocol=SASL_SSL                        | listener.security.protocol.map
+            PLAINTEXT | admin.pass=hunter2                              | --add-scram
+            PLAINTEXT | api.secret=hunter2                              | --add-scram
+            PLAINTEXT | topic.auth.enabled=true                         | --add-scram
+            PLAINTEXT | topic.acls=User:a                               | authorizer.class.name
+            PLAINTEXT | server.bind=127.0.0.1                           | in listeners
+            SSL       | ssl.client.auth=required & ssl.client.auth=none | a later line
+            PLAINTEXT | authorizer.class.name=a.B & authorizer.class.name= | a later line
+            PLAINTEXT | listeners=SSL://:9092 & listeners=OUTER://127.0.0.1:9092 | a later line
+            SASL_SSL  | listener.security.protocol.map=CONTROLLER:PLAINTEXT,OUTER:PLAINTEXT | a later line
             """)
     void ignoredRequestIsRefusedOnceWithItsRemedy(String protocol, String lines, String remedy) throws IOException {
         assertThat(problems(protocol, lines))
@@ -128,6 +143,13 @@ class IgnoredSecurityTest {
             SASL_SSL  | sasl.mechanism=PLAIN & ssl.client.auth=required & listener.name.outer.ssl.client.auth=none
             SASL_SSL  | listener.name.outer.scram-sha-512.sasl.jaas.config=M; & sasl.enabled.mechanisms=PLAIN
             SASL_SSL  | listener.name.outer.plain.sasl.server.callback.handler.class=com.example.Ldap & ldap.auth.url=a
+            PLAINTEXT | user.id=1000 & user.home=/home/kafka & secrets.dir=/etc/kafka/secrets & client.protocol=PLAINTEXT
+            PLAINTEXT | user.topic=user-events & topic.users=users & auth.topic=logins & user.service.group.id=users
+            SASL_SSL  | inter.broker.protocol=SASL_SSL & client.listener.name=SASL_SSL
+            PLAINTEXT | listeners=OUTER://127.0.0.1:9092 & listeners=OUTER://:9092 & health.port=-1 & health.port=1
+            SSL       | ssl.client.auth=none & ssl.client.auth=required
+            SSL       | ssl.client.auth=required & # The lines below come from --override. & ssl.client.auth=none
+            SSL       | # cluster.sh writes this file at every start. & ssl.client.auth=required & ssl.client.auth=none
             SSL,ELSEWHERE:SSL | listener.name.elsewhere.ssl.client.auth=required
             SASL_SSL  | process.roles=controller & listener.name.outer.plain.sasl.jaas.config=M; & ssl.keystore.location=/k
             """)

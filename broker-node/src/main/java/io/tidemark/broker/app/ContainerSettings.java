@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import com.google.common.base.Splitter;
+import io.tidemark.config.CancelledSafeguards;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ConsoleConfig;
@@ -52,6 +53,9 @@ record ContainerSettings(
         boolean absent = Files.notExists(mounted, LinkOption.NOFOLLOW_LINKS);
         ContainerSettings settings = new ContainerSettings(
                 absent ? new TreeMap<>() : properties(mounted), new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
+        if (!absent) {
+            settings.problems.addAll(readFile(mounted, CancelledSafeguards::in));
+        }
         Map<String, Given> byKey = new TreeMap<>();
         new TreeMap<>(environment).forEach((name, text) -> {
             Given given = new Given(ContainerVariables.clean(name), text.strip());
@@ -90,8 +94,16 @@ record ContainerSettings(
     }
 
     private static Map<String, String> properties(Path file) {
+        return readFile(file, SavedText::properties);
+    }
+
+    private interface Parser<T> {
+        T parse(Path file) throws IOException;
+    }
+
+    private static <T> T readFile(Path file, Parser<T> parser) {
         try {
-            return SavedText.properties(file);
+            return parser.parse(file);
         } catch (IOException | IllegalArgumentException e) {
             throw new ConfigException(file.toString(), List.of("cannot be read: " + e));
         }

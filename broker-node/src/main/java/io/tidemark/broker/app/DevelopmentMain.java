@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.storage.disk.NativeLibraries;
+import io.tidemark.config.CancelledSafeguards;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.Safeguards;
 import io.tidemark.config.SavedText;
@@ -14,6 +15,7 @@ import io.tidemark.tls.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +47,9 @@ public final class DevelopmentMain {
             Map<String, String> values =
                     settings(template, Integer.parseInt(arguments[1]), file.resolveSibling("node"));
             SecretFile.write(file, values);
-            StartCheck.before(file, StraySecurity.ofProcess(Optional.empty()), replacedSafeguards(template, values));
+            List<String> ofTemplate = new ArrayList<>(replacedSafeguards(template, values));
+            ofTemplate.addAll(CancelledSafeguards.in(Path.of(arguments[0])));
+            StartCheck.before(file, StraySecurity.ofProcess(Optional.empty()), ofTemplate);
             formatOnce(file);
         } catch (ConfigException e) {
             System.err.println(e.getMessage());

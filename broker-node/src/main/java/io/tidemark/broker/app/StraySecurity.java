@@ -4,6 +4,7 @@ import io.tidemark.config.ConfigReader;
 import io.tidemark.config.Safeguards;
 import io.tidemark.config.SavedText;
 import io.tidemark.config.Variables;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,9 @@ record StraySecurity(Map<String, String> environment, Map<String, String> proper
                 .ifPresent(key -> problems.add("the variable " + variable + ignored(key))));
         properties.forEach((property, value) -> ignoredKey(file, property, value)
                 .ifPresent(key -> problems.add("the option -D" + property + ignored(key))));
-        mounted(NODE_FILES).forEach(other -> problems.addAll(ofFile(other, file)));
+        Stream.concat(mounted(NODE_FILES), namedFiles())
+                .distinct()
+                .forEach(other -> problems.addAll(ofFile(other, file)));
         if (!file.hasKeyEndingWith("ssl.keystore.location") && !file.hasKeyEndingWith("ssl.keystore.key")) {
             mounted(STORES)
                     .forEach(store -> problems.add(store + " asks for TLS, and would be ignored; name it in"
@@ -112,6 +115,17 @@ record StraySecurity(Map<String, String> environment, Map<String, String> proper
                 .flatMap(top -> FOLDERS.stream().map(top::resolve))
                 .flatMap(folder -> names.stream().map(folder::resolve))
                 .filter(path -> Files.isRegularFile(path) && !path.endsWith(ContainerSettings.MOUNTED));
+    }
+
+    /** Other images take the path of the node's file from a variable. */
+    private Stream<Path> namedFiles() {
+        return environment.keySet().stream()
+                .filter(variable -> root.isPresent()
+                        && variable.matches("KAFKA_((SERVER|BROKER)_)?(CONF|CONFIG|PROPERTIES)(_FILE|_PATH)?"))
+                .map(variable -> new File(environment.get(variable).strip()))
+                .filter(File::isFile)
+                .map(File::toPath)
+                .filter(path -> !path.endsWith(ContainerSettings.MOUNTED));
     }
 
     private static List<String> ofFile(Path other, ConfigReader file) {

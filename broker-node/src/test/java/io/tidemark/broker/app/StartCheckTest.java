@@ -36,6 +36,7 @@ class StartCheckTest {
     void files() throws IOException {
         file = root.resolve("node.properties");
         SecretFile.write(root.resolve("server.jaas"), "KafkaServer { M required user_a=\"hunter2\"; };");
+        SecretFile.write(root.resolve("own.properties"), "listeners=SASL_SSL://:9092");
         SecretFile.write(root.resolve("client.jaas"), "// KafkaServer {\nClient { M required; };");
     }
 
@@ -90,6 +91,7 @@ class StartCheckTest {
             EXTRA_ARGS=-Djava.security.auth.login.config=ROOT/server.jaas | into KAFKA_OPTS
             KAFKA_JMX_PASSWORD=hunter2 & -Dcom.sun.management.jmxremote.port=1 & -Dcom.sun.management.jmxremote.authenticate=false | KAFKA_JMX_OPTS
             -Dauthorizer.class.name=a.B                                | set KAFKA_AUTHORIZER_CLASS_NAME
+            KAFKA_CONF_FILE=ROOT/own.properties                        | mount it as
             """)
     void containerRefusesWhatItWouldIgnore(String given, String remedy) throws IOException {
         assertThat(container(given)).singleElement().asString().contains(remedy).doesNotContain("hunter2");
@@ -126,6 +128,12 @@ class StartCheckTest {
                 .singleElement()
                 .asString()
                 .contains(path, remedy);
+    }
+
+    @Test
+    void containerRefusesAMountedFileThatTurnsItsOwnRequestOff() throws IOException {
+        SecretFile.write(root.resolve(ContainerSettings.MOUNTED), "authorizer.class.name=a\nauthorizer.class.name=");
+        assertThat(container("")).singleElement().asString().contains("authorizer.class.name", "a later line");
     }
 
     @Test
