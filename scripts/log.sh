@@ -86,7 +86,7 @@ find_directories() {
     while IFS= read -r directory; do
       owner=$(sed -n 's/^node\.id *= *\([0-9]*\).*/\1/p' "$directory/meta.properties" 2>/dev/null) || true
       # Brokers on other machines often have the same paths.
-      [[ -z $owner || $owner == "$entry" ]] || continue
+      [[ -z $owner || $owner == "$entry" ]] || looks_local "${address%:*}" || continue
       # A failed disk must not keep the tool from the others.
       if [[ $directory == "$directories" && -d $directory || -n $owner ]]; then
         sources+=(--dir "$directory")

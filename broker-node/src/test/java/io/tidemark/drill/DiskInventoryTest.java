@@ -205,6 +205,20 @@ class DiskInventoryTest {
         assertThat(result.err()).contains(root + "/missing");
     }
 
+    @Test
+    void verifyReadsDisksThatAreMountedInEachOthersPlace() throws Exception {
+        inventory("1 broker 127.0.0.1 5 a,b", "2 broker 127.0.0.1 6 c");
+        diskWithLog("a", "orders-0");
+        diskWithLog("b", "orders-0");
+        diskWithLog("c", "orders-1");
+        Path identity = root.resolve("b/meta.properties");
+        Files.writeString(identity, Files.readString(identity).replace("node.id=1", "node.id=2"));
+
+        ScriptsTest.Result result = script("log.sh", "verify");
+
+        assertThat(result.out()).as("%s", result).contains("3 logs verified");
+    }
+
     /** All machines have the same paths, as in config/several-disks.conf. */
     @Test
     void logToolDoesNotCompareALogWithItself() throws Exception {
