@@ -87,7 +87,7 @@ public final class FollowingPartition {
      * @param backlog the bytes of the leader's log that follow the answer; 0 if unknown
      */
     public void fetched(ReplicaEvent.FetchAnswered answer, ByteBuffer answered, long backlog, Runnable release) {
-        int bytes = answered.remaining();
+        int bytes = answered == null ? 0 : answered.remaining();
         partition.work().add(new Work() {
             @Override
             public boolean afterWrite() {
