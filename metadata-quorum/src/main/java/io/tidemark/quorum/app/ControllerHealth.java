@@ -1,6 +1,5 @@
 package io.tidemark.quorum.app;
 
-import com.google.common.collect.Streams;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reports on a controller's health port: its metrics (R9.14), its problems and warnings, and whether it is ready. */
@@ -56,15 +54,17 @@ final class ControllerHealth {
         return Readiness.of(acts || follows, acts ? "acting" : follows ? "following" : "no active controller", facts);
     }
 
-    /** Warnings, a line each. The active controller also warns of controllers that it has not heard from. */
-    Page.Answer warnings() {
+    /** The page of warnings on a port that this controller owns. A broker's port already names the node's volumes. */
+    Page.Answer volumeWarning() {
+        return Page.Answer.text(
+                200, DiskSpace.warning(directory).map(line -> line + "\n").orElse(""));
+    }
+
+    /** The active controller warns of controllers that it has not heard from, and of the last early purge. */
+    List<String> warnings() {
         long now = System.currentTimeMillis();
         Stream<String> silent = ofOthers((voter, members) -> silent(voter, now, server.actsSinceMs())).stream();
-        return Page.Answer.text(
-                200,
-                Streams.concat(DiskSpace.warning(directory).stream(), silent, server.earlyPurge().stream())
-                        .map(line -> line + "\n")
-                        .collect(Collectors.joining()));
+        return Stream.concat(silent, server.earlyPurge().stream()).toList();
     }
 
     /**

@@ -59,7 +59,7 @@ public final class ControllerNode implements AutoCloseable {
             ControllerNode node = start(config, directory, fatal, health, true);
             if (health != null) {
                 ControllerHealth told = new ControllerHealth(node.server, directory.path());
-                health.add("/warnings", query -> told.warnings());
+                health.add("/warnings", query -> told.volumeWarning());
                 health.add(NodeFacts.PATH, query -> told.facts());
                 health.ready(told::readiness);
             }
@@ -74,7 +74,7 @@ public final class ControllerNode implements AutoCloseable {
 
     /**
      * Starts a controller in a process whose health port belongs to another node. That port gets the controller's
-     * metrics and problems. Otherwise the same as {@link #start(ControllerConfig, NodeDirectory, FatalHandler)}.
+     * metrics, problems and warnings. Otherwise the same as {@link #start(ControllerConfig, NodeDirectory, FatalHandler)}.
      *
      * @param health null if there is none
      */
@@ -97,6 +97,7 @@ public final class ControllerNode implements AutoCloseable {
                 ControllerHealth told = new ControllerHealth(server, directory.path());
                 health.add(told::collect);
                 health.problems(told::problems);
+                health.warnings(told::warnings);
                 health.warnings(server::listenerWarnings);
                 identity.ifPresent(own -> health.report(own.certificates()));
             }

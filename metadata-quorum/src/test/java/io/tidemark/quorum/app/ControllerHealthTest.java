@@ -7,6 +7,7 @@ import io.tidemark.config.ControllerConfig;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.QuorumQuery.Member;
 import io.tidemark.node.DiskSpace;
+import io.tidemark.node.HealthServer;
 import io.tidemark.node.HttpProbe;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.NodeFacts;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
@@ -69,17 +71,26 @@ class ControllerHealthTest {
                 .get(0);
     }
 
+    private static ControllerConfig config(int id, String voters, Path folder) {
+        return ControllerConfig.from(new ConfigReader(
+                "test",
+                Map.of(
+                        "process.roles",
+                        "controller",
+                        "node.id",
+                        String.valueOf(id),
+                        "controller.quorum.voters",
+                        voters,
+                        "metadata.log.dir",
+                        folder.toString(),
+                        "health.port",
+                        "0")));
+    }
+
     @Test
     void activeControllerIsReadyAndReportsMetrics(@TempDir Path folder) throws Exception {
         NodeDirectory.format(folder, Uuids.random(), 101, false);
-        ControllerConfig config = ControllerConfig.from(new ConfigReader(
-                "test",
-                Map.of(
-                        "process.roles", "controller",
-                        "node.id", "101",
-                        "controller.quorum.voters", "101@127.0.0.1:" + FreePorts.next(),
-                        "metadata.log.dir", folder.toString(),
-                        "health.port", "0")));
+        ControllerConfig config = config(101, "101@127.0.0.1:" + FreePorts.next(), folder);
         try (NodeDirectory directory = NodeDirectory.open(config.directory(), 101);
                 ControllerNode node = ControllerNode.start(config, directory, (what, cause) -> {})) {
             assertThat(get(node, "/livez").status()).isEqualTo(200);
@@ -128,6 +139,38 @@ class ControllerHealthTest {
                         .contains("cluster.sh quorum replace 101 (docs/operating/controllers.md)");
             } finally {
                 Files.move(moved, folder);
+            }
+        }
+    }
+
+    @Test
+    void activeControllerWarnsOnTheHealthPortOfItsBroker(@TempDir Path folder) throws Exception {
+        String voters = Stream.of(101, 102, 103)
+                .map(id -> id + "@127.0.0.1:" + FreePorts.next())
+                .collect(Collectors.joining(","));
+        ControllerConfig first = config(101, voters, folder.resolve("101"));
+        ControllerConfig second = config(102, voters, folder.resolve("102"));
+        String cluster = Uuids.random();
+        NodeDirectory.format(folder.resolve("101"), cluster, 101, false);
+        NodeDirectory.format(folder.resolve("102"), cluster, 102, false);
+        try (HealthServer shared = HealthServer.start(first.health(), "broker");
+                NodeDirectory one = NodeDirectory.open(first.directory(), 101);
+                NodeDirectory two = NodeDirectory.open(second.directory(), 102)) {
+            List<ControllerNode> nodes = new ArrayList<>();
+            try {
+                // Either can become active, so both report on the same port.
+                nodes.add(ControllerNode.start(first, one, (what, cause) -> {}, shared));
+                nodes.add(ControllerNode.start(second, two, (what, cause) -> {}, shared));
+
+                Awaitility.await()
+                        .atMost(Duration.ofSeconds(60))
+                        .untilAsserted(() -> assertThat(
+                                        shared.page("/warnings", Map.of()).body())
+                                .contains("controller 103 has been silent for "));
+            } finally {
+                for (ControllerNode node : nodes) {
+                    node.close();
+                }
             }
         }
     }
