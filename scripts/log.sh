@@ -23,7 +23,7 @@
 #   scripts/log.sh --node 2 inspect orders 0 --batches --from 1200 --to 1300
 #
 # Exit status: 0 no damage and no difference found, 1 damage or a difference found or the command failed, 2 wrong usage.
-# verify and compare also fail if they cannot read a disk of a broker on this machine.
+# verify and compare also fail if they cannot read a disk of a broker on this machine, or find another in its place.
 #
 # Environment: JAVA_HOME; TIDEMARK_TOOL_HEAP_OPTS (-Xmx256m); TIDEMARK_CLASSPATH to run other classes than the built jars.
 set -euo pipefail
@@ -68,7 +68,7 @@ of_cluster() { "$(dirname "$0")/cluster.sh" "${cluster[@]}" "$@"; }
 
 # Adds the directories of the brokers of the inventory to the options.
 find_directories() {
-  local brokers entry directories directory owner before address away=()
+  local brokers entry directories directory owner before address away=() expected=()
   brokers=$(of_cluster brokers)
   # The first call has named the cluster on standard error.
   export TIDEMARK_NAMED=yes
@@ -87,6 +87,7 @@ find_directories() {
       owner=$(sed -n 's/^node\.id *= *\([0-9]*\).*/\1/p' "$directory/meta.properties" 2>/dev/null) || true
       # Brokers on other machines often have the same paths.
       [[ -z $owner || $owner == "$entry" ]] || looks_local "${address%:*}" || continue
+      ! looks_local "${address%:*}" || expected+=(--disk-of "$entry" "$directory")
       # A failed disk must not keep the tool from the others.
       if [[ $directory == "$directories" && -d $directory || -n $owner ]]; then
         sources+=(--dir "$directory")
@@ -101,6 +102,7 @@ find_directories() {
   done
   [[ ${#away[@]} -eq 0 ]] || echo "not read, because this machine does not have their directories: ${away[*]}" >&2
   [[ ${#sources[@]} -gt 0 ]] || die "this machine has the directory of none of the brokers; --dir names one"
+  sources+=("${expected[@]}")
 }
 
 # Adds the addresses of the running brokers to the options.

@@ -219,6 +219,27 @@ class DiskInventoryTest {
         assertThat(result.out()).as("%s", result).contains("3 logs verified");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "node.id=1, node.id=2, holds a disk of broker 2",
+        "cluster.id=c, cluster.id=d, different clusters",
+        "directory.id=.*, directory.id=AAAAAAAAAAEAAAAAAAAAYQ, the same disk"
+    })
+    void verifyFailsIfAnotherDiskIsMountedInPlaceOfOneOfTheBroker(String own, String other, String words)
+            throws Exception {
+        inventory("1 broker 127.0.0.1 5 a,b", "2 broker 127.0.0.1 6 c");
+        diskWithLog("a", "orders-0");
+        diskWithLog("b", "orders-1");
+        Path identity = root.resolve("b/meta.properties");
+        Files.writeString(identity, Files.readString(identity).replaceAll(own, other));
+
+        ScriptsTest.Result result = script("log.sh", "--node 1 verify");
+
+        assertThat(result.status()).as("%s", result).isOne();
+        assertThat(result.err()).contains("not read: a disk of broker 1", root + "/b", words);
+        assertThat(result.out()).contains("2 logs verified", "not everything was read");
+    }
+
     /** All machines have the same paths, as in config/several-disks.conf. */
     @Test
     void logToolDoesNotCompareALogWithItself() throws Exception {

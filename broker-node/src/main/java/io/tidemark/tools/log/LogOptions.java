@@ -31,6 +31,10 @@ final class LogOptions {
             description = "data directory of a broker, or a copy of it, or the folder of one partition; repeatable")
     private List<Path> directories = new ArrayList<>();
 
+    /** Only scripts/log.sh knows the inventory, and passes this for the brokers of this machine. */
+    @Option(names = "--disk-of", arity = "2", hidden = true)
+    private List<String> brokersAndPaths = new ArrayList<>();
+
     @Option(names = "--json", description = "print one JSON object per line")
     private boolean json;
 
@@ -46,7 +50,7 @@ final class LogOptions {
     private final Disk disk = RealDisk.readOnly();
 
     private boolean failed;
-    private boolean blank;
+    private boolean diskMissing;
 
     /** Reads some replicas, and prints nothing, because it may run again. */
     interface Reading<T> {
@@ -62,7 +66,7 @@ final class LogOptions {
                 if (PartitionFiles.isPartition(disk, directory)) {
                     found.add(new ReplicaFiles(directory.toString(), disk, directory, Optional::empty));
                 } else if (isBlank(directory)) {
-                    blank = true;
+                    diskMissing = true;
                     note("not read: " + directory + " is not formatted and has no log; is its disk mounted?");
                 } else {
                     folders.add(directory);
@@ -70,6 +74,10 @@ final class LogOptions {
             } catch (IOException e) {
                 unread(LogTool.words(e));
             }
+        }
+        for (String wrong : WrongDisks.among(brokersAndPaths)) {
+            diskMissing = true;
+            note("not read: " + wrong);
         }
         folders.search()
                 .forEach((replica, paths) -> paths.forEach(path ->
@@ -144,9 +152,9 @@ final class LogOptions {
         return failed;
     }
 
-    /** True if something could not be read, or a directory looks like the mount point of a missing disk. */
+    /** True if something could not be read, or a mount point has no disk or the wrong one. */
     boolean incomplete() {
-        return failed || blank;
+        return failed || diskMissing;
     }
 
     /** A failed disk still has the logs that were rebuilt on another, and only the metadata says which one counts. */
