@@ -478,6 +478,20 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /**
+     * D9: deletes the original of a log that has arrived in another directory. The logs of a drain share the writes of the
+     * files that list them. These follow with the next {@link #checkpointHighWatermarks}, or once a third of the listed logs
+     * has left, so that a whole drain writes about twice their size.
+     */
+    void removeMoved(FoundLog original) throws IOException {
+        emptyRemoved(removeLog(original));
+        synchronized (this) {
+            if (2 * removed.count() >= open.size()) {
+                removed.finish();
+            }
+        }
+    }
+
     /** Deletes the remains of a {@link #createLog} that failed, so that the name can be used again in this run. */
     public synchronized void discardUnfinished(LogName name) throws IOException {
         Check.that(!open.containsKey(name), "only what was never a log is discarded: %s", name);

@@ -16,7 +16,7 @@ import java.nio.file.Path;
  *   begin, copy   plain      -future    the source
  *   leave         -moved     -future    the target, once it can read both
  *   arrive        -moved     plain      the target
- *   arrived                  plain      the target
+ *   arrived       -delete    plain      the target
  * </pre>
  */
 public final class LogTransfer {
@@ -146,8 +146,8 @@ public final class LogTransfer {
         target.logs().claims.created(to);
         target.switches.decrementAndGet();
         source.beside(() -> {
-            source.erase(moved);
-            release(source, from);
+            source.files().removeMoved(new DataDirectory.FoundLog(from.held, from.id, moved.path()));
+            free(source, from);
             source.switches.decrementAndGet();
         });
     }
@@ -186,6 +186,10 @@ public final class LogTransfer {
 
     private static void release(LogDirectory directory, Claim claim) throws IOException {
         directory.files().forget(claim.held, claim.id);
+        free(directory, claim);
+    }
+
+    private static void free(LogDirectory directory, Claim claim) {
         directory.logs().claims.removed(claim);
         directory.logs().renameDue(Runnable::run);
     }

@@ -40,6 +40,10 @@ final class RemovedLogs {
         renamed.add(folder);
     }
 
+    int count() {
+        return names.size();
+    }
+
     /** Called when the files in a renamed folder are gone. */
     void emptied(Path folder) throws IOException {
         if (renamed.contains(folder)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.storage.io.Boot;
+import io.tidemark.broker.storage.io.ForwardingDisk;
 import io.tidemark.broker.storage.log.BatchCheck;
 import io.tidemark.broker.storage.log.Batches;
 import io.tidemark.broker.storage.log.CopySourceException;
@@ -18,17 +19,22 @@ import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.QuorumCommand.LogRef;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** D9: a crash at each operation of a move between two disks, which then come back in any order. */
 @Tag("core")
@@ -43,16 +49,25 @@ class MoveCrashTest {
             new LogDirectory.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run);
 
     private final MemoryOffsetIndex[] indexes = new MemoryOffsetIndex[2];
+    private final Map<Path, Integer> replacedBytes = new HashMap<>();
     private SimDisk disk;
     private LogDirectory source;
     private LogDirectory target;
     private SegmentLog log;
     private long acknowledged;
     private long deletedTo;
+    private boolean hasLeft;
 
     private LogDirectory open(int n, String boot, BrokenMoves moves) throws IOException {
         indexes[n].crash();
-        DataDirectory files = DataDirectory.open(disk, ROOTS.get(n), indexes[n], new Boot(boot, ""), "run", moves);
+        ForwardingDisk noting = new ForwardingDisk(disk) {
+            @Override
+            public void replace(Path path, byte[] content) throws IOException {
+                replacedBytes.merge(path, content.length, Integer::sum);
+                super.replace(path, content);
+            }
+        };
+        DataDirectory files = DataDirectory.open(noting, ROOTS.get(n), indexes[n], new Boot(boot, ""), "run", moves);
         files.startLoading();
         List<LogDirectory.Recovered> logs = new ArrayList<>();
         for (DataDirectory.FoundLog found : files.logs()) {
@@ -61,6 +76,30 @@ class MoveCrashTest {
         LogDirectory directory = new LogDirectory("disk" + n, files, new DiskRoom(0), DIRECT, (name, problem) -> {});
         directory.recovered(1, logs, false);
         return directory;
+    }
+
+    /** Creates a log with records, which the checkpoints and the evidence of the source list. */
+    private SegmentLog neighbour(Claim claim) throws IOException {
+        source.logs().whenFree(claim, () -> {});
+        SegmentLog other = source.logs().create(claim, SYNCED).log();
+        source.logs().synced(claim, true);
+        other.persistEpochs(other.epochs().assign(0, 0));
+        other.stage(Batches.batch(0, 0, 10, 0), 0);
+        other.write();
+        other.flushNow();
+        source.files().checkpointHighWatermarks(Map.of(claim.id, 10L));
+        return other;
+    }
+
+    /** With so many other logs, the source keeps the entries of one that has left until its next checkpoint. */
+    private void fillSource() throws IOException {
+        for (int n = 1; n <= 3; n++) {
+            neighbour(claimOf(n));
+        }
+    }
+
+    private static Claim claimOf(int neighbour) {
+        return new Claim(new LogName("n", neighbour), new PartitionId(new TopicId(8, 8), neighbour));
     }
 
     private LogTransfer prepare(int seed) throws IOException {
@@ -74,6 +113,7 @@ class MoveCrashTest {
         log = source.logs().create(claim, SYNCED).log();
         source.logs().synced(claim, true);
         deletedTo = 0;
+        hasLeft = false;
         for (int epoch = 0; epoch < 3; epoch++) {
             log.roll();
             append();
@@ -110,8 +150,10 @@ class MoveCrashTest {
         transfer.arrive();
         append();
         transfer.arrived();
+        hasLeft = !source.failed();
         log.roll();
         append();
+        source.files().checkpointHighWatermarks(Map.of());
     }
 
     private boolean crashes(LogTransfer transfer, int step) {
@@ -139,18 +181,41 @@ class MoveCrashTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, -1", "false, 0", "false, 1", "true, -1", "true, 0", "true, 1"})
-    void exactlyOneLogIsLeftAndHasAllRecords(boolean power, int first) throws IOException {
+    @CsvSource({
+        "false, -1, true",
+        "false, 0, true",
+        "false, 1, true",
+        "true, -1, true",
+        "true, 0, true",
+        "true, 1, true",
+        "false, -1, false",
+        "true, -1, false",
+        "true, 0, false",
+        "true, 1, false"
+    })
+    void exactlyOneLogIsLeftAndHasAllRecords(boolean power, int first, boolean lastOfSource) throws IOException {
         int step = 0;
         for (boolean crashed = true; crashed; step++) {
             for (int seed = 0; seed < (power ? 4 : 1); seed++) {
-                crashed = crashes(prepare(1_000 * seed + 7_919 * step), step);
+                LogTransfer transfer = prepare(1_000 * seed + 7_919 * step);
+                if (!lastOfSource) {
+                    fillSource();
+                    source.files().checkpointHighWatermarks(Map.of(ID, acknowledged));
+                }
+                crashed = crashes(transfer, step);
                 if (power) {
                     disk.losePower();
                 }
-                List<LogDirectory> holders = restart(power ? "other" : "boot", first).stream()
-                        .filter(one -> !one.waiting().isEmpty())
+                List<LogDirectory> both = restart(power ? "other" : "boot", first);
+                List<LogDirectory> holders = both.stream()
+                        .filter(one -> one.waiting().stream()
+                                .anyMatch(found -> found.found().id().equals(ID)))
                         .toList();
+                if (hasLeft && first < 0) {
+                    assertThat(both.get(0).found().doubts().doubted())
+                            .as("step %d", step)
+                            .isEmpty();
+                }
                 assertThat(holders).as("step %d", step).hasSize(1);
                 assertWhole(holders.get(0).take(ID));
                 if (first < 0) {
@@ -188,6 +253,62 @@ class MoveCrashTest {
         assertThat(again.found().doubts().doubted()).isEmpty();
         assertThat(disk.list(source.path())).noneMatch(name -> name.startsWith("aaa"));
         assertThat(indexes[0].logs()).isEmpty();
+    }
+
+    private void moveAtOnce(Claim claim, SegmentLog moving, LogDirectory from, LogDirectory to) throws IOException {
+        LogTransfer transfer = new LogTransfer(from, claim, claim.held, moving, to, "2");
+        to.logs().whenFree(transfer.claim(), () -> {});
+        transfer.begin();
+        transfer.complete(moving.logEndOffset()).run();
+        transfer.commit();
+        transfer.leave();
+        transfer.arrive();
+        transfer.arrived();
+    }
+
+    @Test
+    void drainRewritesTheCheckpointOfTheSourceInProportionToItsSize() throws IOException {
+        move(prepare(1));
+        Map<Claim, SegmentLog> all = new LinkedHashMap<>();
+        for (int n = 0; n < 40; n++) {
+            Claim claim = claimOf(n);
+            all.put(claim, neighbour(claim));
+        }
+        source.files().checkpointRecoveryPoints();
+        Path checkpoint = source.path().resolve(DataDirectory.RECOVERY_POINTS);
+        int size = disk.read(checkpoint).length;
+        replacedBytes.clear();
+
+        for (Map.Entry<Claim, SegmentLog> one : all.entrySet()) {
+            moveAtOnce(one.getKey(), one.getValue(), source, target);
+        }
+
+        assertThat(replacedBytes.get(checkpoint)).isLessThan(3 * size);
+        assertThat(new OffsetCheckpoint(disk, checkpoint).read()).isEmpty();
+        assertThat(disk.list(source.path())).noneMatch(name -> name.startsWith("n-"));
+        assertThat(indexes[0].logs()).isEmpty();
+    }
+
+    /** The folder that says "not lost" must be gone, and the entries of the returned log must stay. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lossOfALogThatHasLeftAndReturnedIsNoticed(boolean checkpoint) throws IOException {
+        prepare(1);
+        fillSource();
+        Claim claim = claimOf(0);
+        SegmentLog moving = neighbour(claim);
+        moveAtOnce(claim, moving, source, target);
+        assertThat(disk.list(source.path().resolve("n-0." + claim.id.topicId() + "-delete")))
+                .isEmpty();
+        moveAtOnce(target.logs().found(claim.held, claim.id), moving, target, source);
+        if (checkpoint) {
+            source.files().checkpointHighWatermarks(Map.of());
+        }
+        disk.losePower();
+
+        disk.delete(source.path().resolve("n-0"));
+
+        assertThat(restart("other", -1).get(0).found().doubts().doubted()).containsExactly(new LogRef("n", 0));
     }
 
     @Test
