@@ -94,8 +94,7 @@ public final class CliMain {
                 .setUsageHelpWidth(110)
                 .setUsageHelpLongOptionsMaxWidth(32)
                 .registerConverter(
-                        Position.class,
-                        text -> Position.parse(text, ZoneId.systemDefault(), CommandLine.TypeConversionException::new))
+                        Position.class, text -> Position.parse(text, ZoneId.systemDefault(), CliMain::wrongValue))
                 .setParameterExceptionHandler((wrong, words) -> {
                     terminal.note("tidemark: " + wrong.getMessage());
                     CommandLine command = wrong.getCommandLine();
@@ -116,6 +115,11 @@ public final class CliMain {
                     }
                     return failure instanceof Failure own ? own.status : 1;
                 });
+    }
+
+    /** Java 25 crashes while it writes the class archive if a method reference names this constructor of picocli. */
+    private static RuntimeException wrongValue(String message) {
+        return new CommandLine.TypeConversionException(message);
     }
 
     static Terminal terminalOf(CommandSpec command) {
