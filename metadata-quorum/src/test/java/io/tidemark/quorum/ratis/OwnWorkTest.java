@@ -35,7 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks what the active controller does without a request, with the real rules in a real quorum. */
 @Tag("long")
 class OwnWorkTest {
-    private static final long NEVER_MS = 3_600_000;
+    /** A controller that is elected after a broker's death has lost no connection, so only the session fences that broker. */
+    private static final long SESSION_MS = 15_000;
+
     private static final long LOOK_MS = 200;
 
     @TempDir
@@ -52,7 +54,7 @@ class OwnWorkTest {
                 3,
                 clusterId -> new CoreDecisions(
                         new ControllerSettings(clusterId, 1, 1, 10_000, true, true),
-                        NEVER_MS,
+                        SESSION_MS,
                         3 * FakeBroker.INTERVAL_MS,
                         new BalanceSchedule(LOOK_MS, 0)),
                 QuorumRpc.GRPC,
