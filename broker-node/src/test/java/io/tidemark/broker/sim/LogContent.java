@@ -94,6 +94,30 @@ final class LogContent {
         return news;
     }
 
+    /** Called when this log wins an unclean election, with the offset up to which it has the exposed batches. */
+    void elected(long common) {
+        if (transactions != null && compaction != null) {
+            transactions.elected(common, this::isPlain);
+        }
+    }
+
+    /** True if the files have that offset in an undamaged batch without the transactional flag. */
+    private boolean isPlain(long offset) {
+        ByteBuffer file = machine.file(segmentOf(offset));
+        for (int at = 0; file != null && file.limit() - at >= BatchHeader.SIZE; ) {
+            BatchHeader header = BatchHeader.read(file, at);
+            int size = header.sizeInBytes();
+            if (size < BatchHeader.SIZE || size > file.limit() - at || !BatchHeader.checksumMatches(file, at, size)) {
+                return false;
+            }
+            if (header.nextOffset() > offset) {
+                return header.baseOffset() <= offset && !header.isTransactional();
+            }
+            at += size;
+        }
+        return false;
+    }
+
     private Object identity() {
         return machine.volume(segment).disk.identity(Machine.ROOT.resolve(segment));
     }

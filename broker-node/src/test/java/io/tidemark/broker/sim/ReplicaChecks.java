@@ -274,6 +274,7 @@ final class ReplicaChecks {
             // Do this even if nothing is missing so far: a former leader may not know of the election yet, and expose
             // more.
             sim.trace().note("records given up", host.id().partition(), common, history.end());
+            one.content.elected(common);
             history.givenUp(epoch, common, sim.queue().now());
             checks.restores().uncleanElection(host.id());
             // Its log may continue with batches that an earlier election lost: from now on they are exposed again.

@@ -5,8 +5,11 @@ import io.tidemark.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /** Finds the transactions of one partition by a scan of its exposed batches. Replicas and readers must agree. */
@@ -65,6 +68,13 @@ final class TransactionScan {
     private final List<Span> spans = new ArrayList<>();
     private final Map<Long, Span> open = new HashMap<>();
     private final Map<Long, Span> byOffset = new HashMap<>();
+
+    /** Committed batches whose marker an unclean election has lost. */
+    private final Set<PartitionHistory.Batch> lostTheirCommit = new HashSet<>();
+
+    /** Those of them that the elected log has without the transactional flag. They open no transaction. */
+    private final Set<PartitionHistory.Batch> needNoMarker = new HashSet<>();
+
     private long end;
     private int losses;
 
@@ -103,6 +113,26 @@ final class TransactionScan {
         return contents.get(new Place(batch.base(), batch.epoch()));
     }
 
+    /**
+     * Called before an unclean election gives up the batches from {@code common} on. A committed record that compaction
+     * has made a plain one stays committed without its marker (G1.13).
+     *
+     * @param plain tells whether the elected log has an offset in a batch without the transactional flag
+     */
+    void elected(long common, LongPredicate plain) {
+        for (Span span : spans) {
+            if (span.committed && span.marker >= common) {
+                lostTheirCommit.addAll(span.batches);
+            }
+        }
+        needNoMarker.clear();
+        for (PartitionHistory.Batch batch : lostTheirCommit) {
+            if (batch.base() < common && plain.test(batch.base())) {
+                needNoMarker.add(batch);
+            }
+        }
+    }
+
     /** Scans the batches that were exposed since the last call. Starts again after an unclean election. */
     void catchUp() {
         if (losses != history.losses()) {
@@ -124,7 +154,7 @@ final class TransactionScan {
         for (long offset = batch.base(); losses > 0 && offset < batch.next(); offset++) {
             byOffset.remove(offset);
         }
-        if (content instanceof BatchContent.Data data) {
+        if (content instanceof BatchContent.Data data && !needNoMarker.contains(batch)) {
             ClientTransaction owner = checks.transaction(data.transaction());
             Span span = open.computeIfAbsent(batch.producer(), id -> new Span(id, owner));
             if (span.batches.isEmpty()) {
