@@ -16,7 +16,11 @@ import java.util.List;
  *     room: no record takes twice its estimate
  */
 record EntryBound(int changes, int bytes) {
-    static final EntryBound USUAL = new EntryBound(20_000, 2 * 1024 * 1024);
+    /**
+     * The active controller sends no heartbeats while it decides. A decision that outlasts the election timeout is lost with
+     * the election, and so is each repetition; on a busy machine, 20,000 changes take that long.
+     */
+    static final EntryBound USUAL = new EntryBound(5_000, 2 * 1024 * 1024);
 
     /** Returns the first changes, as many as fit into one entry; at least one if there are any. */
     List<PartitionChanged> first(List<PartitionChanged> all) {

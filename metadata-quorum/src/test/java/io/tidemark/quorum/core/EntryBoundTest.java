@@ -79,8 +79,8 @@ class EntryBoundTest {
     @Test
     void smallChangesAreLimitedByNumber() {
         List<PartitionChanged> many = Collections.nCopies(30_000, small());
-        assertThat(EntryBound.USUAL.first(many)).hasSize(20_000);
-        assertThat(EntryBound.USUAL.first(many.subList(0, 20_000))).hasSize(20_000);
+        assertThat(EntryBound.USUAL.first(many)).hasSize(5_000);
+        assertThat(EntryBound.USUAL.first(many.subList(0, 5_000))).hasSize(5_000);
     }
 
     @Test

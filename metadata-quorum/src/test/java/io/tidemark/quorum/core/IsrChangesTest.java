@@ -59,7 +59,7 @@ class IsrChangesTest {
     @Test
     void rowsWithoutRoomInTheEntryAreUnfinished() {
         for (String topic : List.of("many-1", "many-2", "many-3")) {
-            c.createTopic(topic, Collections.nCopies(10_000, List.of(1, 4)), Map.of());
+            c.createTopic(topic, Collections.nCopies(2_500, List.of(1, 4)), Map.of());
         }
         List<IsrProposal> proposals = Stream.of("many-1", "many-2", "many-3")
                 .flatMap(topic -> c.image.topic(topic).partitions().stream())
@@ -68,11 +68,11 @@ class IsrChangesTest {
         QuorumReply reply = c.run(new AlterPartition(1, c.epoch(1), proposals));
         List<ErrorCode> errors = ((QuorumReply.AlteredPartitions) reply)
                 .results().stream().map(Result::error).toList();
-        assertThat(c.lastRecords).hasSize(20_000);
-        assertThat(errors.subList(0, 20_000)).containsOnly(ErrorCode.NONE);
-        assertThat(errors.subList(20_000, 30_000)).containsOnly(ErrorCode.UNFINISHED);
+        assertThat(c.lastRecords).hasSize(5_000);
+        assertThat(errors.subList(0, 5_000)).containsOnly(ErrorCode.NONE);
+        assertThat(errors.subList(5_000, 7_500)).containsOnly(ErrorCode.UNFINISHED);
         assertThat(RecordCodec.encode(c.entries.get(c.entries.size() - 1))).hasSizeLessThan(4 * 1024 * 1024);
-        c.run(new AlterPartition(1, c.epoch(1), proposals.subList(20_000, 30_000)));
+        c.run(new AlterPartition(1, c.epoch(1), proposals.subList(5_000, 7_500)));
         assertThat(c.image.topic("many-3").partitions())
                 .allMatch(state -> state.isr().equals(List.of(1)));
     }

@@ -269,7 +269,9 @@ class LargeChangesTest {
         for (String topic : List.of("long-1", "long-2")) {
             c.createTopic(topic, Collections.nCopies(10_000, List.of(1, 2, 3)), Map.of("min.insync.replicas", "2"));
         }
-        c.fence(1, 2);
+        do {
+            c.fence(1, 2);
+        } while (!c.lastRecords.isEmpty());
         List<EpochAndOffset> epochs = new ArrayList<>();
         for (int epoch = 0; epoch < 20; epoch++) {
             epochs.add(new EpochAndOffset(epoch, epoch * 1_000_000L));

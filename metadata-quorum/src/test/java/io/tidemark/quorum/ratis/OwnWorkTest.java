@@ -151,7 +151,7 @@ class OwnWorkTest {
                 // Another fence may have been submitted while the last part was in flight.
                 .filter(some -> !some.isEmpty())
                 .toList();
-        assertThat(changes).extracting(List::size).containsExactly(20_000, 7_000);
+        assertThat(changes).extracting(List::size).containsExactly(5_000, 5_000, 5_000, 5_000, 5_000, 2_000);
         assertThat(entries().stream().flatMap(entry -> entry.records().stream()))
                 .filteredOn(BrokerFenced.class::isInstance)
                 .hasSize(1);
@@ -186,7 +186,7 @@ class OwnWorkTest {
                 .filter(changes -> changes > 0)
                 .toList();
         // The periodic election of leaders may have taken a part of the rest.
-        assertThat(elections).startsWith(20_000L).hasSizeGreaterThan(1);
+        assertThat(elections).startsWith(5_000L).hasSizeGreaterThan(1);
         assertThat(elections.stream().mapToLong(Long::longValue).sum()).isEqualTo(27_000);
         quorum.converged();
     }
