@@ -14,7 +14,7 @@ TOOL_JARS=(kafka-tools kafka-tools-api kafka-share-coordinator argparse4j common
 
 deb_architecture() { if [[ $runtime == yes ]]; then dpkg --print-architecture; else echo all; fi; }
 
-# Whoever builds the package maintains it. Debian's own tools read these two variables too.
+# The package names its builder as the maintainer, from DEBFULLNAME and DEBEMAIL, as Debian's own tools do.
 deb_maintainer() {
   echo "${DEBFULLNAME:-Tidemark} <${DEBEMAIL:-$(git -C "$ROOT" config user.email 2>/dev/null || echo "$(id -un)@localhost")}>"
 }
