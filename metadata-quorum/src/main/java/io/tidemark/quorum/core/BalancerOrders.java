@@ -78,7 +78,7 @@ final class BalancerOrders {
         }
         List<PartitionChanged> first = EntryBound.USUAL.first(all);
         return first.size() < all.size()
-                ? Decision.firstPart(first, all.size(), cause)
+                ? Decision.firstPart(first, cause)
                 : Decision.of(all, new QuorumReply.Done(), cause);
     }
 }

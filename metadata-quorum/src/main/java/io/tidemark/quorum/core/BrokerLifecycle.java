@@ -1,5 +1,6 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
@@ -50,7 +51,7 @@ final class BrokerLifecycle {
     }
 
     /**
-     * Computes all partition changes at once, with all these brokers gone (B4). The partition changes come first, then
+     * Computes the partition changes with all these brokers gone (B4). The partition changes come first, then
      * the fences (R7.20). If there are more changes than one entry takes, the fences come first, because a fenced
      * broker cannot become a leader, and the command is repeated for the rest ({@link FenceRemainder}).
      */
@@ -66,7 +67,8 @@ final class BrokerLifecycle {
                 fences.add(new BrokerFenced(broker.id(), broker.epoch()));
             }
         }
-        List<PartitionChanged> changes = PartitionMoves.leave(image, outOfService, gone);
+        List<PartitionChanged> changes =
+                PartitionMoves.leave(image, outOfService, gone, PartitionMoves.heldBy(image, gone), most);
         List<PartitionChanged> part = most.first(changes);
         boolean whole = part.size() == changes.size();
         List<MetadataRecord> records = new ArrayList<>(whole ? part : fences);
@@ -126,14 +128,16 @@ final class BrokerLifecycle {
             if (!broker.shuttingDown()) {
                 records.add(new BrokerShuttingDown(broker.id(), broker.epoch()));
             }
-            List<PartitionChanged> changes = PartitionMoves.leave(image, outOfService, Set.of(broker.id()));
-            List<PartitionChanged> part = most.first(changes);
-            if (part.size() < changes.size()) {
-                changes.sort(Comparator.comparing(
-                        change -> image.partition(change.id()).leader() != broker.id()));
-                part = most.first(changes);
+            Set<Integer> leaving = Set.of(broker.id());
+            List<PartitionId> ledFirst = new ArrayList<>();
+            List<PartitionId> followed = new ArrayList<>();
+            for (PartitionId id : PartitionMoves.heldBy(image, leaving)) {
+                (image.partition(id).leader() == broker.id() ? ledFirst : followed).add(id);
             }
-            records.addAll(part);
+            ledFirst.addAll(followed);
+            most.first(PartitionMoves.leave(image, outOfService, leaving, ledFirst, most)).stream()
+                    .sorted(Comparator.comparing(PartitionChanged::id))
+                    .forEach(records::add);
         }
         return Decision.of(records, new QuorumReply.Done(), cause);
     }
@@ -154,10 +158,10 @@ final class BrokerLifecycle {
             return Decision.refused(
                     ErrorCode.BROKER_ID_NOT_REGISTERED, "broker " + command.brokerId() + " is not registered", cause);
         }
-        List<PartitionChanged> changes = PartitionMoves.forget(image, outOfService, broker.id());
+        List<PartitionChanged> changes = PartitionMoves.forget(image, outOfService, broker.id(), most);
         List<PartitionChanged> part = most.first(changes);
         if (part.size() < changes.size()) {
-            return Decision.firstPart(part, changes.size(), cause);
+            return Decision.firstPart(part, cause);
         }
         List<MetadataRecord> records = new ArrayList<>(changes);
         records.add(new BrokerUnregistered(broker.id(), broker.epoch()));

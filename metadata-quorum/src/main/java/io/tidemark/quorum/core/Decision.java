@@ -40,11 +40,9 @@ public record Decision(
     /**
      * Makes the first part of a change that is too large for one entry. The reply is {@link ErrorCode#UNFINISHED}: the
      * sender submits the command again until it is complete (B4, R7.98).
-     *
-     * @param whole number of changes that the command needs in all
      */
-    static Decision firstPart(List<? extends MetadataRecord> changes, int whole, MetadataEntry.Cause cause) {
-        String message = changes.size() + " of " + whole + " partition changes are made";
+    static Decision firstPart(List<? extends MetadataRecord> changes, MetadataEntry.Cause cause) {
+        String message = changes.size() + " partition changes are made, and more are needed";
         return of(changes, new QuorumReply.Refused(ErrorCode.UNFINISHED, message), cause);
     }
 

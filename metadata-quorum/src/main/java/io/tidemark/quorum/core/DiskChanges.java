@@ -81,10 +81,10 @@ final class DiskChanges {
         command.disks().stream()
                 .filter(one -> one.disk().online())
                 .forEach(one -> opened.put(one.disk().id(), new ReturnedLogs(image, broker.id(), one, null)));
-        ReplicaSites sites = new ReplicaSites(image, context, before, after, opened).reported(command.sites());
+        ReplicaSites sites = new ReplicaSites(image, context, before, after, opened).reported(command.sites(), most);
         List<MetadataRecord.PartitionChanged> part = most.first(sites.changes());
         return part.size() < sites.changes().size()
-                ? Decision.firstPart(part, sites.changes().size(), cause)
+                ? Decision.firstPart(part, cause)
                 : Decision.of(part, new QuorumReply.Done(), cause)
                         .followedBy(sites.records())
                         .owingElections(!before.disks().stream().allMatch(DiskState::online));

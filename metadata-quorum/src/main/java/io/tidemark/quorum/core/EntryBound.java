@@ -33,6 +33,14 @@ record EntryBound(int changes, int bytes) {
         return part.changes();
     }
 
+    /**
+     * True if these changes are more than one entry takes. A decision then builds no further ones, so that its time does not
+     * grow with the cluster.
+     */
+    boolean exceededBy(List<PartitionChanged> built) {
+        return built.size() > changes;
+    }
+
     /** Returns an empty entry to fill. */
     Part part() {
         return new Part(this);

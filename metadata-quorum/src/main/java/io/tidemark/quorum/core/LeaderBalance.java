@@ -72,13 +72,22 @@ public final class LeaderBalance {
             topics.sort(Comparator.comparing(TopicState::name));
             for (TopicState topic : topics) {
                 for (PartitionState state : topic.partitions()) {
-                    if (state.leader() != state.replicas().get(0)) {
+                    if (mayGetAnotherLeader(image, state)) {
                         elect(image, outOfService, state, LeaderElection.Mode.PREFERRED, changes);
                     }
                 }
             }
         }
         return changes;
+    }
+
+    /** Spares the search an election for each partition whose preferred replica is down or behind. */
+    private static boolean mayGetAnotherLeader(ClusterImage image, PartitionState state) {
+        if (!state.hasLeader()) {
+            return state.replicas().stream().anyMatch(replica -> PartitionMoves.active(image, replica));
+        }
+        int preferred = state.replicas().get(0);
+        return state.leader() != preferred && state.isr().contains(preferred);
     }
 
     private static void elect(

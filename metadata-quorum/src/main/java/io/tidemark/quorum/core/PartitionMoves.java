@@ -9,59 +9,77 @@ import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
  * Builds the partition changes that follow when a broker goes or returns: at most one per partition, in partition
- * order.
+ * order. A list of changes ends as soon as it exceeds one entry ({@link EntryBound#exceededBy}).
  */
 final class PartitionMoves {
     private PartitionMoves() {}
 
     /**
-     * Removes all these brokers from the ISRs of their partitions in one step. None of them may lead a partition that
-     * it leaves (R7.20, B4). The cost grows with the number of partitions that the brokers hold.
+     * Removes all these brokers from the ISRs of those partitions in one step. None of them may lead a partition that it
+     * leaves (R7.20, B4).
      */
-    static List<PartitionChanged> leave(ClusterImage image, OutOfService outOfService, Set<Integer> brokers) {
+    static List<PartitionChanged> leave(
+            ClusterImage image,
+            OutOfService outOfService,
+            Set<Integer> brokers,
+            List<PartitionId> held,
+            EntryBound most) {
         Modes modes = new Modes(image);
-        List<PartitionChanged> changes = new ArrayList<>();
-        for (PartitionId id : heldBy(image, brokers)) {
+        return changes(held, most, id -> {
             PartitionState state = image.partition(id);
-            if (!Collections.disjoint(state.isr(), brokers)) {
-                new PartitionChange(state, acceptableWithout(image, outOfService, state, brokers))
-                        .leavingIsr(brokers)
-                        .mode(modes.of(id))
-                        .build()
-                        .ifPresent(changes::add);
+            if (Collections.disjoint(state.isr(), brokers)) {
+                return Optional.empty();
             }
-        }
-        return changes;
+            return new PartitionChange(state, acceptableWithout(image, outOfService, state, brokers))
+                    .leavingIsr(brokers)
+                    .mode(modes.of(id))
+                    .build();
+        });
     }
 
     /**
      * Removes a broker that will not return from every ISR and ELR, and drops its reports, so that no election waits
      * for it (R7.5).
      */
-    static List<PartitionChanged> forget(ClusterImage image, OutOfService outOfService, int broker) {
+    static List<PartitionChanged> forget(ClusterImage image, OutOfService outOfService, int broker, EntryBound most) {
         Set<Integer> gone = Set.of(broker);
         Modes modes = new Modes(image);
-        List<PartitionChanged> changes = new ArrayList<>();
-        for (PartitionId id : heldBy(image, gone)) {
+        return changes(heldBy(image, gone), most, id -> {
             PartitionState state = image.partition(id);
-            if (state.isr().contains(broker) || state.elr().contains(broker) || state.report(broker) != null) {
-                new PartitionChange(state, acceptableWithout(image, outOfService, state, gone))
-                        .leavingIsr(gone)
-                        .forgetting(gone)
-                        .mode(modes.of(id))
-                        .build()
-                        .ifPresent(changes::add);
+            if (!state.isr().contains(broker) && !state.elr().contains(broker) && state.report(broker) == null) {
+                return Optional.empty();
             }
+            return new PartitionChange(state, acceptableWithout(image, outOfService, state, gone))
+                    .leavingIsr(gone)
+                    .forgetting(gone)
+                    .mode(modes.of(id))
+                    .build();
+        });
+    }
+
+    private static List<PartitionChanged> changes(
+            List<PartitionId> partitions, EntryBound most, Function<PartitionId, Optional<PartitionChanged>> change) {
+        List<PartitionChanged> changes = new ArrayList<>();
+        for (PartitionId id : partitions) {
+            if (most.exceededBy(changes)) {
+                break;
+            }
+            change.apply(id).ifPresent(changes::add);
         }
         return changes;
     }
@@ -71,14 +89,12 @@ final class PartitionMoves {
      * its report of the log (R7.45, B1). If a partition has no report, the broker has no log of it.
      */
     static List<PartitionChanged> returned(
-            ClusterImage image, OutOfService outOfService, int broker, ReturnedLogs logs) {
+            ClusterImage image, OutOfService outOfService, int broker, ReturnedLogs logs, EntryBound most) {
         Modes modes = new Modes(image);
-        List<PartitionChanged> changes = new ArrayList<>();
-        for (PartitionId id : heldBy(image, Set.of(broker))) {
-            returned(image, outOfService, logs.report(id), floor -> logs.intact(id, floor), modes.of(id))
-                    .ifPresent(changes::add);
-        }
-        return changes;
+        return changes(
+                heldBy(image, Set.of(broker)),
+                most,
+                id -> returned(image, outOfService, logs.report(id), floor -> logs.intact(id, floor), modes.of(id)));
     }
 
     /** The same for one replica. */
@@ -148,11 +164,9 @@ final class PartitionMoves {
             IntPredicate active,
             OutOfService outOfService,
             EntryBound most) {
-        List<PartitionId> inOrder = new ArrayList<>(leaderless);
-        Collections.sort(inOrder);
         Modes modes = new Modes(image);
         EntryBound.Part part = most.part();
-        for (PartitionId id : inOrder) {
+        for (PartitionId id : inOrder(List.of(leaderless))) {
             PartitionState state = image.partition(id);
             IntPredicate acceptable =
                     broker -> active.test(broker) && !outOfService.barsFromLeading(image, state, broker);
@@ -183,13 +197,22 @@ final class PartitionMoves {
 
     /** The partitions that these brokers have replicas of, each once, in order. */
     static List<PartitionId> heldBy(ClusterImage image, Set<Integer> brokers) {
-        Set<PartitionId> held = new HashSet<>();
-        for (int broker : brokers) {
-            image.partitionsOf(broker).forEach(held::add);
+        return inOrder(brokers.stream().map(image::partitionsOf).toList());
+    }
+
+    /** Returns the union of the sets, sorted. Sorts only the topics, which are far fewer than their partitions. */
+    private static List<PartitionId> inOrder(List<Set<PartitionId>> sets) {
+        Map<TopicId, BitSet> byTopic = new HashMap<>();
+        for (Set<PartitionId> set : sets) {
+            for (PartitionId id : set) {
+                byTopic.computeIfAbsent(id.topicId(), topic -> new BitSet()).set(id.partition());
+            }
         }
-        List<PartitionId> inOrder = new ArrayList<>(held);
-        Collections.sort(inOrder);
-        return inOrder;
+        List<PartitionId> sorted = new ArrayList<>();
+        new TreeMap<>(byTopic)
+                .forEach((topic, numbers) ->
+                        numbers.stream().forEach(number -> sorted.add(new PartitionId(topic, number))));
+        return sorted;
     }
 
     static boolean leadsAny(ClusterImage image, int broker) {

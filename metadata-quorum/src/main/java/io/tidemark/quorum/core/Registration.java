@@ -69,7 +69,7 @@ final class Registration {
         } else if (command.disks().disks().isEmpty() && image.disks().of(command.brokerId()) == null) {
             ReturnedLogs logs = new ReturnedLogs(image, old, command);
             List<PartitionChanged> changes =
-                    PartitionMoves.returned(image, context.outOfService(), command.brokerId(), logs);
+                    PartitionMoves.returned(image, context.outOfService(), command.brokerId(), logs, most);
             return registered(command, changes, List.of(), logs.reason(), most);
         }
         return image.level() < MetadataLevel.DISKS
@@ -113,7 +113,7 @@ final class Registration {
                     : null;
             opened.put(id, new ReturnedLogs(image, command.brokerId(), told, evidence));
         }
-        ReplicaSites sites = new ReplicaSites(image, context, before, after, opened).registered();
+        ReplicaSites sites = new ReplicaSites(image, context, before, after, opened).registered(most);
         List<String> words = new ArrayList<>();
         after.disks()
                 .forEach(disk -> words.add(disk.name() + ": "
@@ -133,7 +133,7 @@ final class Registration {
         String reason = "new incarnation, " + ofLogs;
         List<PartitionChanged> part = most.first(changes);
         if (part.size() < changes.size()) {
-            return Decision.firstPart(part, changes.size(), cause(command, -1, reason));
+            return Decision.firstPart(part, cause(command, -1, reason));
         }
         List<MetadataRecord> records = new ArrayList<>(changes);
         records.addAll(ofDisks);

@@ -75,7 +75,7 @@ final class ReplicaFailures {
         Cause cause = Causes.broker(KIND, sender, Causes.joined(reasons));
         List<PartitionChanged> part = most.first(changes);
         return part.size() < changes.size()
-                ? Decision.firstPart(part, changes.size(), cause).owingElections(true)
+                ? Decision.firstPart(part, cause).owingElections(true)
                 : Decision.of(changes, new QuorumReply.Rows(rows), cause);
     }
 

@@ -59,8 +59,11 @@ final class ReplicaSites {
     }
 
     /** A new incarnation has opened all its logs anew. */
-    ReplicaSites registered() {
+    ReplicaSites registered(EntryBound most) {
         for (PartitionId id : PartitionMoves.heldBy(image, Set.of(broker))) {
+            if (most.exceededBy(changes)) {
+                break;
+            }
             Site old = before.site(id);
             find(id).filter(site ->
                             !site.directory().equals(old.directory()) || old.moving() && !mayGoOn(id, old.target()))
@@ -75,8 +78,11 @@ final class ReplicaSites {
     }
 
     /** @param running the sites that the broker names for replicas whose logs have been open all the time */
-    ReplicaSites reported(Map<PartitionId, Site> running) {
+    ReplicaSites reported(Map<PartitionId, Site> running, EntryBound most) {
         for (PartitionId id : PartitionMoves.heldBy(image, Set.of(broker))) {
+            if (most.exceededBy(changes)) {
+                break;
+            }
             Site old = before.site(id);
             Site told = running.get(id);
             if (told != null && old.names(told.directory()) && after.isOnline(told.directory())) {

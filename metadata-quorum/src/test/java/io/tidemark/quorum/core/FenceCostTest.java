@@ -2,13 +2,20 @@ package io.tidemark.quorum.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
+import io.tidemark.model.metadata.QuorumCommand.BalanceLeaders.Balance;
+import io.tidemark.model.metadata.QuorumCommand.FenceBrokers;
+import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
+import io.tidemark.model.metadata.QuorumCommand.UnregisterBroker;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -48,5 +55,46 @@ class FenceCostTest {
                 .filter(PartitionChanged.class::isInstance)
                 .forEach(record -> changed.add(((PartitionChanged) record).id()));
         assertThat(changed).isEqualTo(ofThreeAndFive);
+    }
+
+    /**
+     * The active controller sends no heartbeats while it decides, so a decision must not build changes that its entry has no
+     * room for. Allocated bytes stand for the work, because they do not depend on the load of the machine.
+     */
+    @Test
+    void decisionBuildsOnlyTheChangesOfItsEntry() {
+        TestCluster c = TestCluster.baseline(3, 1, false);
+        c.createTopic("big", copies(4_000, List.of(1, 2, 3)), Map.of());
+        RegisterBroker returning = c.returning(1, TestCluster.Return.CLEAN);
+        OutOfService none = OutOfService.NONE;
+        Map<String, Function<EntryBound, Decision>> decisions = Map.of(
+                "fence", most -> BrokerLifecycle.fence(c.image, new FenceBrokers(List.of(c.ref(1)), ""), none, most),
+                "shutdown", most -> BrokerLifecycle.shutDown(c.image, c.ref(1), none, most),
+                "register", most -> Registration.decide(c.image, returning, c.context(), most),
+                "unregister", most -> BrokerLifecycle.unregister(c.image, new UnregisterBroker(1, "test"), none, most));
+        decisions.forEach((name, decision) -> {
+            decision.apply(EntryBound.USUAL);
+            long whole = allocatedBy(() -> decision.apply(EntryBound.USUAL));
+            long part = allocatedBy(() -> decision.apply(new EntryBound(10, Integer.MAX_VALUE)));
+            assertThat(part).as(name).isLessThan(whole / 4);
+        });
+    }
+
+    @Test
+    void searchForPreferredLeadersBuildsNothingWhileTheyAreDown() {
+        TestCluster c = TestCluster.baseline(3, 1, false);
+        c.createTopic("big", copies(4_000, List.of(1, 2, 3)), Map.of());
+        c.fence(1);
+        assertThat(LeaderBalance.wanting(c.image, OutOfService.NONE, Balance.PREFERRED))
+                .isZero();
+        assertThat(allocatedBy(() -> LeaderBalance.wanting(c.image, OutOfService.NONE, Balance.PREFERRED)))
+                .isLessThan(4_000 * 200);
+    }
+
+    private static long allocatedBy(Runnable work) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        work.run();
+        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 }

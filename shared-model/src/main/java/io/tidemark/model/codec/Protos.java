@@ -31,8 +31,8 @@ import java.util.function.Supplier;
  * Encodes and decodes the small values that all messages share, and parses messages in two ways: lenient and strict.
  */
 final class Protos {
-    /** Larger messages are not compared: they are rare, and copying them would cost more than it saves. */
-    private static final int COMPARED_BYTES = 64 * 1024;
+    /** Every entry of the log is compared. A larger snapshot is not, because its copy would take too much heap. */
+    private static final int COMPARED_BYTES = 4 * 1024 * 1024;
 
     private Protos() {}
 
