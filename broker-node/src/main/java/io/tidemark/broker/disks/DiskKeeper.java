@@ -85,7 +85,7 @@ public final class DiskKeeper {
             BrokerDisks disks,
             DriveStates.Look look,
             Map<PartitionId, String> wanted,
-            List<DiskEvening.Pair> uneven,
+            List<DiskEqualizer.Pair> uneven,
             boolean stuckLogs) {}
 
     final Ports ports;
@@ -236,7 +236,7 @@ public final class DiskKeeper {
                         .map(SpareFolder::id)
                         .collect(Collectors.toSet())
                 : now.partitionsOf(ports.brokerId);
-        Sighting.survey(
+        ReplicaOnDisk.survey(
                         ports.brokerId,
                         ports.partitions,
                         !states.unreported(look).isEmpty(),
@@ -268,8 +268,8 @@ public final class DiskKeeper {
         return Boolean.parseBoolean(setting(DiskConfig.BALANCE, config.balances()));
     }
 
-    private List<DiskEvening.Pair> uneven(DriveStates.Look look) {
-        List<DiskEvening.Pair> uneven = DiskEvening.uneven(
+    private List<DiskEqualizer.Pair> uneven(DriveStates.Look look) {
+        List<DiskEqualizer.Pair> uneven = DiskEqualizer.uneven(
                 look.serving().values().stream()
                         .map(one -> DriveStates.state(one, this::isCordoned))
                         .toList(),
@@ -278,7 +278,7 @@ public final class DiskKeeper {
         return uneven;
     }
 
-    private CompletionStage<Void> surveyed(Round round, Map<PartitionId, Sighting> seen) {
+    private CompletionStage<Void> surveyed(Round round, Map<PartitionId, ReplicaOnDisk> seen) {
         List<DiskReport> reports = states.reports(
                 round.look, round.disks, this::isCordoned, ports.clock.now().ms());
         BrokerDisks after =
@@ -317,7 +317,7 @@ public final class DiskKeeper {
                         ports.thread);
     }
 
-    private void settle(Round round, Map<PartitionId, Sighting> seen) {
+    private void settle(Round round, Map<PartitionId, ReplicaOnDisk> seen) {
         states.confirm(round.look, round.disks);
         round.look
                 .serving()
@@ -337,7 +337,7 @@ public final class DiskKeeper {
     }
 
     /** Returns true if it has ordered moves. */
-    private boolean free(Round round, Map<PartitionId, Sighting> seen) {
+    private boolean free(Round round, Map<PartitionId, ReplicaOnDisk> seen) {
         evenFromMs = ports.clock.now().ms() + EVEN_AFTER_MS;
         Map<String, LogDirectory> serving = round.look.serving();
         Map<PartitionId, String> stuck = StuckLogs.moves(
@@ -351,10 +351,10 @@ public final class DiskKeeper {
         return !stuck.isEmpty();
     }
 
-    private void even(Round round, Map<PartitionId, Sighting> seen) {
-        for (DiskEvening.Pair pair : round.uneven) {
+    private void even(Round round, Map<PartitionId, ReplicaOnDisk> seen) {
+        for (DiskEqualizer.Pair pair : round.uneven) {
             evenFromMs = ports.clock.now().ms() + EVEN_AFTER_MS;
-            Optional<PartitionId> best = DiskEvening.best(
+            Optional<PartitionId> best = DiskEqualizer.best(
                     pair,
                     Maps.transformValues(
                             Maps.filterValues(
@@ -368,7 +368,7 @@ public final class DiskKeeper {
                                                             .get(pair.to().id())
                                                             .room(),
                                                     replica.bytes())),
-                            Sighting::bytes));
+                            ReplicaOnDisk::bytes));
             evening = best.isPresent();
             if (evening) {
                 LOG.info(
@@ -385,7 +385,7 @@ public final class DiskKeeper {
     }
 
     /** Returns false if no move of the queue can begin. An order that waits for a moment without moves goes first. */
-    private boolean beginNext(Deque<PartitionId> queue, Round round, Map<PartitionId, Sighting> seen) {
+    private boolean beginNext(Deque<PartitionId> queue, Round round, Map<PartitionId, ReplicaOnDisk> seen) {
         Optional<PartitionId> next = stopped || !awaiting.isEmpty()
                 ? Optional.empty()
                 : moves.next(

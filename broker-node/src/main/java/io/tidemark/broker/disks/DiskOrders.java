@@ -90,7 +90,7 @@ public final class DiskOrders {
                         "new replicas would still go to " + path + "; add it to " + DiskConfig.CORDONED + " first");
             }
             return keeper.whenSettled()
-                    .thenCompose(nothing -> Sighting.survey(
+                    .thenCompose(nothing -> ReplicaOnDisk.survey(
                             keeper.ports.brokerId(),
                             keeper.ports.partitions(),
                             false,
@@ -100,7 +100,7 @@ public final class DiskOrders {
         });
     }
 
-    private CompletableFuture<Void> drain(LogDirectory source, Map<PartitionId, Sighting> seen) {
+    private CompletableFuture<Void> drain(LogDirectory source, Map<PartitionId, ReplicaOnDisk> seen) {
         BrokerDisks disks = disks();
         Targets room = new Targets(
                 disks, keeper.states.look().serving(), seen, keeper.image().timestampMs());

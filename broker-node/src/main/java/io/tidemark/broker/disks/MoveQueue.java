@@ -72,12 +72,12 @@ final class MoveQueue {
     static Map<PartitionId, Site> sites(
             BrokerDisks disks,
             Map<PartitionId, String> wanted,
-            Map<PartitionId, Sighting> seen,
+            Map<PartitionId, ReplicaOnDisk> seen,
             Map<String, LogDirectory> serving,
             boolean all) {
         Map<PartitionId, Site> sites = new TreeMap<>();
         wanted.forEach((id, directory) -> {
-            Sighting replica = seen.get(id);
+            ReplicaOnDisk replica = seen.get(id);
             Site known = disks.site(id);
             if (replica != null && !replica.renaming()) {
                 boolean moves = !replica.directory().equals(directory)
@@ -96,7 +96,7 @@ final class MoveQueue {
     }
 
     /** Answers the orders of a survey after which nothing was to be reported. */
-    void settle(BrokerDisks disks, Map<PartitionId, String> wanted, Map<PartitionId, Sighting> seen) {
+    void settle(BrokerDisks disks, Map<PartitionId, String> wanted, Map<PartitionId, ReplicaOnDisk> seen) {
         for (PartitionId id : List.copyOf(wishes.keySet())) {
             String directory = wishes.get(id).directory;
             Site site = disks.site(id);
@@ -123,11 +123,11 @@ final class MoveQueue {
     void refuseUnfit(
             BrokerDisks disks,
             Map<PartitionId, String> wanted,
-            Map<PartitionId, Sighting> seen,
+            Map<PartitionId, ReplicaOnDisk> seen,
             Map<String, LogDirectory> serving) {
         for (PartitionId id : List.copyOf(wishes.keySet())) {
             String directory = wishes.get(id).directory;
-            Sighting replica = seen.get(id);
+            ReplicaOnDisk replica = seen.get(id);
             LogDirectory target = serving.get(directory);
             if (replica != null
                     && target != null
@@ -143,7 +143,7 @@ final class MoveQueue {
         }
     }
 
-    private static String lacksRoom(LogDirectory target, Sighting replica) {
+    private static String lacksRoom(LogDirectory target, ReplicaOnDisk replica) {
         return target.path() + " has no room for " + Quantities.bytes(replica.bytes())
                 + " besides its reserve; make room there, or choose another directory";
     }
@@ -152,7 +152,7 @@ final class MoveQueue {
      * Returns the replicas whose copies may begin, one after the other; none while one runs. A move that has failed lets the
      * others pass.
      */
-    Deque<PartitionId> due(Map<PartitionId, Sighting> seen, long nowMs) {
+    Deque<PartitionId> due(Map<PartitionId, ReplicaOnDisk> seen, long nowMs) {
         if (seen.values().stream().anyMatch(replica -> !replica.target().isEmpty())) {
             return new ArrayDeque<>();
         }
@@ -166,7 +166,7 @@ final class MoveQueue {
 
     /** Takes the replica from {@code due} whose copy begins now, and drops the moves before it that lack room. */
     Optional<PartitionId> next(
-            Deque<PartitionId> due, Map<PartitionId, Sighting> seen, Map<String, LogDirectory> serving, long nowMs) {
+            Deque<PartitionId> due, Map<PartitionId, ReplicaOnDisk> seen, Map<String, LogDirectory> serving, long nowMs) {
         for (PartitionId id = due.poll(); id != null; id = due.poll()) {
             LogDirectory target = serving.get(noted.get(id));
             if (!isOrdered(id) && target.isFreeFor(id)) {

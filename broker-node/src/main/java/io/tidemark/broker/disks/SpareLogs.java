@@ -25,7 +25,7 @@ final class SpareLogs {
             LogDirectory directory,
             ClusterImage image,
             BrokerDisks disks,
-            Map<PartitionId, Sighting> seen,
+            Map<PartitionId, ReplicaOnDisk> seen,
             Removal unassigned) {
         Set<PartitionId> assigned = image.partitionsOf(disks.brokerId());
         for (LogDirectory.Recovered log : directory.waiting()) {
@@ -47,7 +47,7 @@ final class SpareLogs {
         }
     }
 
-    private static boolean isReplaced(SpareFolder folder, Sighting replica) {
+    private static boolean isReplaced(SpareFolder folder, ReplicaOnDisk replica) {
         return replica != null
                 && (folder.kind() == SpareFolder.Kind.FUTURE
                         || replica.inSync() != null && folder.committed().areIn(replica.inSync()));

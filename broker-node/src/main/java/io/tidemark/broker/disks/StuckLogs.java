@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * Chooses the logs that cannot grow where they are, and could in another directory of the broker (D14): the replicas that wait
- * for room, and the empty logs on a disk without its reserve, whose moves would not narrow the gap that {@link DiskEvening}
+ * for room, and the empty logs on a disk without its reserve, whose moves would not narrow the gap that {@link DiskEqualizer}
  * looks at.
  */
 final class StuckLogs {
@@ -31,7 +31,7 @@ final class StuckLogs {
      * @param balances false to move only the new replicas that have not begun, which nobody has placed by hand
      */
     static Map<PartitionId, String> moves(
-            Map<PartitionId, Sighting> seen, Map<String, LogDirectory> serving, Targets targets, boolean balances) {
+            Map<PartitionId, ReplicaOnDisk> seen, Map<String, LogDirectory> serving, Targets targets, boolean balances) {
         Map<PartitionId, String> moves = new TreeMap<>();
         new TreeMap<>(seen).forEach((id, replica) -> {
             LogDirectory source = serving.get(replica.directory());

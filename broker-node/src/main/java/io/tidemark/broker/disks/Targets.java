@@ -17,7 +17,7 @@ final class Targets {
     private final Map<String, Long> planned = new HashMap<>();
 
     /** @param seen includes the replicas whose moves are noted already */
-    Targets(BrokerDisks disks, Map<String, LogDirectory> serving, Map<PartitionId, Sighting> seen, long wallMs) {
+    Targets(BrokerDisks disks, Map<String, LogDirectory> serving, Map<PartitionId, ReplicaOnDisk> seen, long wallMs) {
         this.serving = serving;
         this.choice = new DiskChoice(disks, wallMs);
         seen.forEach((id, replica) -> {

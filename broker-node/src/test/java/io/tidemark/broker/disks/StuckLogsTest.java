@@ -68,7 +68,7 @@ class StuckLogsTest {
                         serving.values().stream()
                                 .map(one -> DriveStates.state(one, path -> cordoned))
                                 .toList());
-        Map<PartitionId, Sighting> seen = Map.of(ID, new Sighting("a", "", false, true, bytes, null));
+        Map<PartitionId, ReplicaOnDisk> seen = Map.of(ID, new ReplicaOnDisk("a", "", false, true, bytes, null));
 
         assertThat(StuckLogs.moves(seen, serving, new Targets(disks, serving, seen, 0), balances)
                         .get(ID))

@@ -3,7 +3,7 @@ package io.tidemark.broker.api.share;
 import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.api.CurrentLeader;
 import io.tidemark.broker.api.SegmentRegion;
-import io.tidemark.broker.coordinator.share.Seat;
+import io.tidemark.broker.coordinator.share.MemberSlot;
 import io.tidemark.broker.core.share.Run;
 import io.tidemark.model.metadata.Endpoint;
 import java.util.LinkedHashMap;
@@ -51,7 +51,7 @@ final class ShareAnswer {
     }
 
     /** Called at most once for a partition. */
-    void acquired(ShareName name, Seat.Served served) {
+    void acquired(ShareName name, MemberSlot.Served served) {
         PartitionData row = row(name).setRecords(SegmentRegion.records(served.slices()));
         bytes += row.records().sizeInBytes();
         for (Run range : served.ranges()) {

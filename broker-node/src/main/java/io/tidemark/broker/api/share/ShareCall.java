@@ -2,7 +2,7 @@ package io.tidemark.broker.api.share;
 
 import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.coordinator.share.Queues;
-import io.tidemark.broker.coordinator.share.Seat;
+import io.tidemark.broker.coordinator.share.MemberSlot;
 import io.tidemark.broker.coordinator.share.ShareContext;
 import io.tidemark.broker.core.share.Demand;
 import io.tidemark.broker.net.Call;
@@ -191,11 +191,11 @@ final class ShareCall {
         int bytes = Math.max(1, (maxBytes - answer.bytes()) / (session.readyCount() + 1));
         queues.take(
                 session.seatOf(entry),
-                new Seat.Order(demand, bytes, minBytes, call.allowance()),
+                new MemberSlot.Order(demand, bytes, minBytes, call.allowance()),
                 outcome -> home.execute(() -> found(entry, outcome)));
     }
 
-    private void found(ShareSession.Entry entry, Seat.Served outcome) {
+    private void found(ShareSession.Entry entry, MemberSlot.Served outcome) {
         note(entry, Errors.forCode(outcome.error().clientCode()));
         if (!outcome.ranges().isEmpty()) {
             served.add(entry);

@@ -1,7 +1,7 @@
 package io.tidemark.broker.api.share;
 
 import io.tidemark.broker.coordinator.share.Queues;
-import io.tidemark.broker.coordinator.share.Seat;
+import io.tidemark.broker.coordinator.share.MemberSlot;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import java.util.Collection;
@@ -15,15 +15,15 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The partitions that one member fetches from this broker (Q5.1). A fetch looks only at those that are ready; the others
- * wait in their partitions' lines. Used on the loop of the connection that opened it, except as a {@link Seat.Owner}.
+ * wait in their partitions' lines. Used on the loop of the connection that opened it, except as a {@link MemberSlot.Owner}.
  */
-final class ShareSession implements Seat.Owner {
+final class ShareSession implements MemberSlot.Owner {
     /** One partition of the session. */
     static final class Entry {
         final ShareName name;
 
         /** Null until the partition is known to exist and to be allowed. */
-        private Seat seat;
+        private MemberSlot seat;
 
         private Errors lastError = Errors.NONE;
 
@@ -90,7 +90,7 @@ final class ShareSession implements Seat.Owner {
     }
 
     @Override
-    public void called(Seat seat) {
+    public void called(MemberSlot seat) {
         home.post(() -> {
             Entry entry = entries.get(ShareName.of(seat.partition()));
             if (entry != null && entry.seat == seat && (current == null || !current.answerCall(entry))) {
@@ -140,9 +140,9 @@ final class ShareSession implements Seat.Owner {
         }
     }
 
-    Seat seatOf(Entry entry) {
+    MemberSlot seatOf(Entry entry) {
         if (entry.seat == null) {
-            entry.seat = new Seat(this, entry.name.id());
+            entry.seat = new MemberSlot(this, entry.name.id());
         }
         return entry.seat;
     }

@@ -52,7 +52,7 @@ public record QueueView(
 
     /** @param loaded null before the load */
     static QueueView of(
-            SharePlace place, SharedPartition loaded, Map<String, Seat> seats, long lastWriteMs, String problem) {
+            SharePlace place, SharedPartition loaded, Map<String, MemberSlot> seats, long lastWriteMs, String problem) {
         QueueSettings settings = place.settings();
         SharedPartition core =
                 loaded != null ? loaded : new SharedPartition(new ShareMemory(-1, List.of()), settings.limits());
@@ -75,12 +75,12 @@ public record QueueView(
                 problem);
     }
 
-    private static List<Holder> holders(List<Run> runs, Map<String, Seat> seats, long nowMs) {
+    private static List<Holder> holders(List<Run> runs, Map<String, MemberSlot> seats, long nowMs) {
         Map<String, Holder> holders = new LinkedHashMap<>();
         for (Run run : runs) {
             Run.Hold hold = run.hold();
             if (hold != null) {
-                Seat seat = seats.get(hold.member());
+                MemberSlot seat = seats.get(hold.member());
                 holders.merge(
                         hold.member(),
                         new Holder(

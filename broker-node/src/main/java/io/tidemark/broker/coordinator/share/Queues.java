@@ -59,13 +59,13 @@ public final class Queues {
     }
 
     /** Acquires records for the seat. If it gets neither records nor an error, it is called when that may change. */
-    public void take(Seat seat, Seat.Order order, Consumer<Seat.Served> then) {
+    public void take(MemberSlot seat, MemberSlot.Order order, Consumer<MemberSlot.Served> then) {
         String group = seat.owner().group();
         visit(group, seat.partition(), found -> {
             if (seat.owner().isOver()) {
-                then.accept(Seat.Served.NOTHING);
+                then.accept(MemberSlot.Served.NOTHING);
             } else if (seat.takeDismissal() || found == null && !leads(seat.partition())) {
-                then.accept(Seat.Served.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+                then.accept(MemberSlot.Served.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
             } else {
                 (found != null ? found : open(group, seat.partition())).take(seat, order, then);
             }
@@ -73,17 +73,17 @@ public final class Queues {
     }
 
     /** Gives up the seat's place in the line. */
-    public void pass(Seat seat) {
+    public void pass(MemberSlot seat) {
         ifHosted(seat, host -> host.pass(seat));
     }
 
     /** Removes the seat for good. Its member keeps the records that it holds. */
-    public void leave(Seat seat) {
+    public void leave(MemberSlot seat) {
         ifHosted(seat, host -> host.leave(seat.owner()));
     }
 
     /** Removes all seats of a session that is over, and perhaps gives back its member's records (Q4.11). */
-    public void leave(Seat.Owner session) {
+    public void leave(MemberSlot.Owner session) {
         for (PartitionLoop loop : context.partitions().loops()) {
             loop.post(() -> inSlices(loop, ofGroup(loop, session.group()).values(), host -> host.leave(session)));
         }
@@ -91,7 +91,7 @@ public final class Queues {
 
     /** @param then receives the error, and a message or null */
     public void acknowledge(
-            Seat.Owner session,
+            MemberSlot.Owner session,
             PartitionId partition,
             List<Acknowledgement> verdicts,
             BiConsumer<ErrorCode, String> then) {
@@ -153,7 +153,7 @@ public final class Queues {
         List.copyOf(some).forEach(host -> loop.slices().execute(() -> work.accept(host)));
     }
 
-    private void ifHosted(Seat seat, Consumer<ShareHost> work) {
+    private void ifHosted(MemberSlot seat, Consumer<ShareHost> work) {
         visit(
                 seat.owner().group(),
                 seat.partition(),

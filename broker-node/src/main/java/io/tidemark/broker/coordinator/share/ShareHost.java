@@ -46,12 +46,12 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     private final DeadLetters letters;
     private final long startedMs;
     private final Attempts loads = new Attempts(LONGEST_LOAD_WAIT_MS);
-    private final Map<String, Seat> seats = new HashMap<>();
+    private final Map<String, MemberSlot> seats = new HashMap<>();
     private final Map<Long, BiConsumer<ErrorCode, String>> acknowledgements = new HashMap<>();
 
     // Both are null until the state is loaded.
     private SharedPartition core;
-    private Dealer dealer;
+    private RecordDispatcher dealer;
 
     private int stateEpoch;
     private long watch;
@@ -64,7 +64,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     private boolean seeksLetters;
 
     /** The seats that the load under way admits, and the start offset that was stored when it began. */
-    private List<Seat> admitting = List.of();
+    private List<MemberSlot> admitting = List.of();
 
     private long startBeforeLoad;
 
@@ -103,13 +103,13 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
 
     // ---- members ----
 
-    void take(Seat seat, Seat.Order order, Consumer<Seat.Served> then) {
+    void take(MemberSlot seat, MemberSlot.Order order, Consumer<MemberSlot.Served> then) {
         if (ended) {
-            then.accept(Seat.Served.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+            then.accept(MemberSlot.Served.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
             return;
         }
         if (seats.get(seat.member()) != seat) {
-            Seat former = seats.get(seat.member());
+            MemberSlot former = seats.get(seat.member());
             unseat(seat.member());
             seats.put(seat.member(), seat);
             loadWanted = true;
@@ -121,33 +121,33 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         } else if (stateless) {
             loadWanted = true;
             proceed();
-            then.accept(Seat.Served.refused(ErrorCode.UNKNOWN_SERVER_ERROR));
+            then.accept(MemberSlot.Served.refused(ErrorCode.UNKNOWN_SERVER_ERROR));
         } else {
-            then.accept(Seat.Served.NOTHING);
+            then.accept(MemberSlot.Served.NOTHING);
         }
     }
 
-    void pass(Seat seat) {
+    void pass(MemberSlot seat) {
         if (seats.get(seat.member()) == seat && seat.isAdmitted()) {
             dealer.pass(seat);
         }
     }
 
     /** Does nothing if a newer session of the member has a seat here (Q5.3). */
-    void leave(Seat.Owner session) {
-        Seat seat = seats.get(session.member());
+    void leave(MemberSlot.Owner session) {
+        MemberSlot seat = seats.get(session.member());
         if (seat == null || seat.owner() == session) {
             unseat(session.member());
             tell(endOf(session));
         }
     }
 
-    private static ShareEvent endOf(Seat.Owner session) {
+    private static ShareEvent endOf(MemberSlot.Owner session) {
         return session.givesBack() ? new ShareEvent.SessionOver(session.member()) : new ShareEvent.Tick();
     }
 
     private void unseat(String member) {
-        Seat seat = seats.remove(member);
+        MemberSlot seat = seats.remove(member);
         if (seat != null && core != null) {
             core.line().leave(member);
             dealer.pass(seat);
@@ -182,13 +182,13 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         } else if (core == null) {
             stateEpoch = storedEpoch;
             core = new SharedPartition(stored, place.settings().limits());
-            dealer = new Dealer(place, core, seats, this::tell, counts);
+            dealer = new RecordDispatcher(place, core, seats, this::tell, counts);
             counts.loaded(loop.now().ms() - startedMs);
             tell(new ShareEvent.StartChosen(start));
         } else if (storedEpoch != stateEpoch || stored.start() < startBeforeLoad) {
             retired();
         }
-        for (Seat seat : admitting) {
+        for (MemberSlot seat : admitting) {
             if (seats.get(seat.member()) == seat) {
                 seat.admit();
                 core.line().join(seat.member());
@@ -261,7 +261,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         loop.unwatch(watch);
         place.partition().receive(new ReplicaEvent.Unwatch(watch));
         place.partition().coordinator().removeMarkListener(this);
-        seats.values().forEach(Seat::dismiss);
+        seats.values().forEach(MemberSlot::dismiss);
         seats.clear();
         if (core != null) {
             core.step(loop.now(), place.settings().limits(), new ShareEvent.Ended())

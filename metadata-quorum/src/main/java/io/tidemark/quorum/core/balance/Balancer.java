@@ -121,7 +121,7 @@ public final class Balancer {
                             .allMatch(disk -> !disk.takesReplicas() || directories.contains(disk.id()))) {
                 refusing.add(broker.id());
             }
-            if (refusing.contains(broker.id()) || report.disk().used() > Relief.ROOMY) {
+            if (refusing.contains(broker.id()) || report.disk().used() > Evacuation.ROOMY) {
                 crowded.add(broker.id());
             }
         }

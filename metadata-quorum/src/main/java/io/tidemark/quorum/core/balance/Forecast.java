@@ -77,14 +77,14 @@ record Forecast(Layout layout, BalanceSettings settings) {
                                 .sum();
                     case DISK ->
                         Math.max(
-                                0, last.from().used - Relief.ROOMY * last.from().capacity());
+                                0, last.from().used - Evacuation.ROOMY * last.from().capacity());
                     case RACKS, EVEN ->
                         layout.planned.stream()
                                 .map(Move::to)
                                 .distinct()
                                 .mapToDouble(node -> Math.max(
                                         0,
-                                        (1 - Evening.ENDS) * layout.mean(Load.BYTES) * node.size
+                                        (1 - LoadEqualizer.ENDS) * layout.mean(Load.BYTES) * node.size
                                                 - node.load(Load.BYTES)))
                                 .sum();
                     case LEADERS, NONE -> 0;
@@ -95,7 +95,7 @@ record Forecast(Layout layout, BalanceSettings settings) {
     private List<BalanceReport.Broker> brokers() {
         Map<Integer, double[]> sums = new HashMap<>();
         layout.nodes.keySet().forEach(id -> sums.put(id, new double[Load.values().length]));
-        for (Part part : layout.parts) {
+        for (PlannedPartition part : layout.parts) {
             for (Integer id : part.state.replicas()) {
                 double[] sum = sums.get(id);
                 sum[Load.WRITES.ordinal()] += part.writeRate;

@@ -27,7 +27,7 @@ final class Layout {
     /** The brokers that are present and stay. */
     final List<Node> targets;
 
-    final List<Part> parts = new ArrayList<>();
+    final List<PlannedPartition> parts = new ArrayList<>();
     final List<Move> running = new ArrayList<>();
     final List<Move> planned = new ArrayList<>();
 
@@ -44,7 +44,7 @@ final class Layout {
         image.brokers().keySet().forEach(id -> nodes.computeIfAbsent(id, create));
         for (TopicState topic : image.allTopics()) {
             for (PartitionState state : topic.partitions()) {
-                add(new Part(topic, state, loads), create);
+                add(new PlannedPartition(topic, state, loads), create);
             }
         }
         nodes.values().forEach(node -> node.room.shareOut(node.report == null ? Map.of() : node.report.bytes()));
@@ -65,7 +65,7 @@ final class Layout {
         }
     }
 
-    private void add(Part part, Function<Integer, Node> create) {
+    private void add(PlannedPartition part, Function<Integer, Node> create) {
         PartitionState state = part.state;
         int place = 0;
         for (Integer id : state.replicas()) {
@@ -90,7 +90,7 @@ final class Layout {
         }
     }
 
-    private static void put(Part part, int place, Node node) {
+    private static void put(PlannedPartition part, int place, Node node) {
         part.replicas[place] = node;
         node.parts.add(part);
         node.used += part.bytes;
@@ -98,7 +98,7 @@ final class Layout {
     }
 
     void plan(Move move) {
-        Part part = move.part();
+        PlannedPartition part = move.part();
         Node from = move.from();
         part.replicas[0].count(Load.OF_LEADERS, part, -1);
         if (move.reason() == MoveReason.LEADERS) {
@@ -108,7 +108,7 @@ final class Layout {
             topicsOf(from).merge(part.topic.id(), -1, Integer::sum);
             topicsOf(move.to()).merge(part.topic.id(), 1, Integer::sum);
             part.directory =
-                    move.to().room.take(part, Relief.limit(move.reason())).orElseThrow();
+                    move.to().room.take(part, Evacuation.limit(move.reason())).orElseThrow();
             put(part, part.placeOf(from), move.to());
             from.parts.remove(part);
             from.used -= part.bytes;
@@ -120,7 +120,7 @@ final class Layout {
         planned.add(move);
     }
 
-    boolean racksAllow(Part part, Node from, Node to) {
+    boolean racksAllow(PlannedPartition part, Node from, Node to) {
         return part.keepsSpread(from.rack, to.rack) || !lasting.contains(from.rack);
     }
 
@@ -140,14 +140,14 @@ final class Layout {
     }
 
     /** How much the sum of squares of relative loads grows if the broker gains (1) or loses (-1) the partition. */
-    double growth(Load load, Node node, Part part, int sign) {
+    double growth(Load load, Node node, PlannedPartition part, int sign) {
         // A load whose gaps are all too small to close must not outweigh the others.
-        double scale = Math.max(mean(load), load.finest() / Evening.BEGINS);
+        double scale = Math.max(mean(load), load.finest() / LoadEqualizer.BEGINS);
         double change = sign * load.of(part);
         return change * (2 * node.load(load) + change) / node.weight(load) / (scale * scale);
     }
 
-    double growth(List<Load> loads, Node node, Part part, int sign) {
+    double growth(List<Load> loads, Node node, PlannedPartition part, int sign) {
         double sum = 0;
         for (Load load : loads) {
             sum += growth(load, node, part, sign);
@@ -155,13 +155,13 @@ final class Layout {
         return sum;
     }
 
-    String topicOf(Part part) {
+    String topicOf(PlannedPartition part) {
         return part.topic.hidden()
                 ? "deleted " + image.undo().deletion(part.topic.id()).name()
                 : part.topic.name();
     }
 
-    String nameOf(Part part) {
+    String nameOf(PlannedPartition part) {
         return topicOf(part) + "-" + part.state.id().partition();
     }
 }

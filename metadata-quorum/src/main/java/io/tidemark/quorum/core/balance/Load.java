@@ -25,12 +25,12 @@ public enum Load {
 
     /** Returns the smallest gap between two brokers at which moves begin. */
     public double wideGap(double mean) {
-        return Math.max(Math.nextUp(mean * Evening.BEGINS), floor);
+        return Math.max(Math.nextUp(mean * LoadEqualizer.BEGINS), floor);
     }
 
     /** Returns the smallest gap that moves close once they have begun. */
     public double closedGap(double mean) {
-        return Math.max(Math.nextUp(mean * Evening.ENDS), finest());
+        return Math.max(Math.nextUp(mean * LoadEqualizer.ENDS), finest());
     }
 
     /** Once moves have begun, they close a gap down to this. */
@@ -38,7 +38,7 @@ public enum Load {
         return this == REPLICAS || this == LEADERS ? 2 : floor;
     }
 
-    double of(Part part) {
+    double of(PlannedPartition part) {
         return switch (this) {
             case BYTES -> part.bytes;
             case WRITES -> part.writeRate;

@@ -4,8 +4,8 @@ import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.QuorumCommand;
 
 /** A move that is planned or under way. The reason NONE cancels it. */
-record Move(Part part, Node from, Node to, MoveReason reason, String why) {
-    Move(Part part, Node from, Node to, MoveReason reason) {
+record Move(PlannedPartition part, Node from, Node to, MoveReason reason, String why) {
+    Move(PlannedPartition part, Node from, Node to, MoveReason reason) {
         this(part, from, to, reason, words(reason, from));
     }
 

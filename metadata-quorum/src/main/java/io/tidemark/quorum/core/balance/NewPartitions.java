@@ -21,13 +21,13 @@ record NewPartitions(ClusterImage seen, Set<Integer> targets, Map<PartitionId, L
 
     private static final long NEW_MS = 10 * 60_000L;
 
-    /** Sets {@link Part#isNew}, and returns the memory for the next pass. */
+    /** Sets {@link PlannedPartition#isNew}, and returns the memory for the next pass. */
     NewPartitions mark(Layout layout, long nowMs) {
         List<Node> joined = layout.targets.stream()
                 .filter(node -> !targets.contains(node.id))
                 .toList();
         Map<PartitionId, Long> stillNew = new HashMap<>();
-        for (Part part : seen == null ? List.<Part>of() : layout.parts) {
+        for (PlannedPartition part : seen == null ? List.<PlannedPartition>of() : layout.parts) {
             PartitionId id = part.state.id();
             // Any change ends the grace, such as an operator's unpinning.
             if (part.state.partitionEpoch() == 0 && wasPlacedWith(joined, part, layout)) {
@@ -43,7 +43,7 @@ record NewPartitions(ClusterImage seen, Set<Integer> targets, Map<PartitionId, L
     }
 
     /** False if a broker has joined since the topic was placed: that broker gets its share at once. */
-    private static boolean wasPlacedWith(List<Node> joined, Part part, Layout layout) {
+    private static boolean wasPlacedWith(List<Node> joined, PlannedPartition part, Layout layout) {
         for (Node node : joined) {
             if (!layout.topicsOf(node).containsKey(part.topic.id())) {
                 return false;

@@ -17,7 +17,7 @@ final class Node {
     final Loads.OfBroker report;
 
     final Room room;
-    final List<Part> parts = new ArrayList<>();
+    final List<PlannedPartition> parts = new ArrayList<>();
     private final double[] loads = new double[Load.values().length];
 
     /** Its disk relative to the mean disk. */
@@ -51,15 +51,15 @@ final class Node {
      * True if one of its directories stays below that fraction with the replica. So must the broker as a whole, unless the
      * replica has to leave its own broker: a large full disk must not keep it from a small empty one.
      */
-    boolean hasRoom(Part part, double limit) {
+    boolean hasRoom(PlannedPartition part, double limit) {
         return room.takes(part, limit)
                 && (capacity() <= 0
-                        || limit >= Relief.BRIM && report.disk().directories().size() > 1
+                        || limit >= Evacuation.BRIM && report.disk().directories().size() > 1
                         || !report.disk().lacksReserve() && used + leaving + part.bytes < limit * capacity());
     }
 
     /** The bytes of that partition which it has reported. */
-    long holds(Part part) {
+    long holds(PlannedPartition part) {
         return report == null ? 0 : report.bytes().getOrDefault(part.state.id(), 0L);
     }
 
@@ -77,7 +77,7 @@ final class Node {
     }
 
     /** A hidden topic is about to go, so it is no reason to move others. */
-    void count(List<Load> which, Part part, int sign) {
+    void count(List<Load> which, PlannedPartition part, int sign) {
         if (!part.topic.hidden()) {
             for (Load load : which) {
                 loads[load.ordinal()] += sign * load.of(part);

@@ -111,7 +111,7 @@ final class Planner {
     }
 
     private void takeSteps(List<Node> lost) {
-        Relief relief = new Relief(layout, timers, obstacles::add);
+        Evacuation relief = new Evacuation(layout, timers, obstacles::add);
         List<Node> repaired = lost.stream().filter(node -> !node.retiring).toList();
         // Moves that are only advice must not take the places of those that begin.
         relief.evacuate(acts ? repaired : List.of(), MoveReason.REPAIR);
@@ -123,14 +123,14 @@ final class Planner {
             timers.wideSince.clear();
             // New topics must not make a broker that waits to be filled look old.
             if (layout.planned.isEmpty()) {
-                findNewBrokers(new Evening(layout, timers, MoveReason.EVEN, knowsWriteRates));
+                findNewBrokers(new LoadEqualizer(layout, timers, MoveReason.EVEN, knowsWriteRates));
             }
             return;
         }
         if (!layout.planned.isEmpty()) {
             return;
         }
-        Evening replicas = new Evening(layout, timers, MoveReason.EVEN, knowsWriteRates);
+        LoadEqualizer replicas = new LoadEqualizer(layout, timers, MoveReason.EVEN, knowsWriteRates);
         findNewBrokers(replicas);
         boolean due = !timers.filling.isEmpty() || isDue(replicas, MoveReason.EVEN);
         // A new active controller may have missed the return of a broker.
@@ -141,7 +141,7 @@ final class Planner {
             even(replicas, MoveReason.EVEN);
         }
         if (layout.planned.isEmpty() && layout.running.isEmpty()) {
-            Evening leaders = new Evening(layout, timers, MoveReason.LEADERS, true);
+            LoadEqualizer leaders = new LoadEqualizer(layout, timers, MoveReason.LEADERS, true);
             if (isDue(leaders, MoveReason.LEADERS)) {
                 even(leaders, MoveReason.LEADERS);
             }
@@ -163,7 +163,7 @@ final class Planner {
                                 || layout.image.partitionsOf(node.id).isEmpty());
     }
 
-    private void findNewBrokers(Evening replicas) {
+    private void findNewBrokers(LoadEqualizer replicas) {
         if (timers.evening.contains(MoveReason.EVEN) && timers.filling.isEmpty()) {
             return;
         }
@@ -177,11 +177,11 @@ final class Planner {
                 .forEach(node -> timers.filling.add(node.id));
     }
 
-    private boolean isDue(Evening evening, MoveReason step) {
+    private boolean isDue(LoadEqualizer evening, MoveReason step) {
         if (timers.evening.contains(step)) {
             return true;
         }
-        Optional<Evening.Gap> gap = evening.tooWide(any -> true);
+        Optional<LoadEqualizer.Gap> gap = evening.tooWide(any -> true);
         if (gap.isEmpty()) {
             timers.wideSince.remove(step);
             return false;
@@ -198,7 +198,7 @@ final class Planner {
         return layout.running.stream().anyMatch(move -> move.reason() == step);
     }
 
-    private void even(Evening evening, MoveReason step) {
+    private void even(LoadEqualizer evening, MoveReason step) {
         boolean begins = timers.evening.contains(step) || evening.canNarrowAWideGap();
         boolean goesOn = (begins && evening.close()) || isRunning(step);
         if (!goesOn && !timers.filling.isEmpty()) {
@@ -206,7 +206,7 @@ final class Planner {
             Set<Integer> filled = Set.copyOf(timers.filling);
             timers.filling.clear();
             timers.evening.remove(step);
-            Optional<Evening.Gap> left = evening.tooWide(gap -> filled.contains(gap.low().id));
+            Optional<LoadEqualizer.Gap> left = evening.tooWide(gap -> filled.contains(gap.low().id));
             if (isDue(evening, step)) {
                 even(evening, step);
             } else {

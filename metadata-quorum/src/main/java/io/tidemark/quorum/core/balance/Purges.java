@@ -54,7 +54,7 @@ final class Purges {
         List<Volume> volumes = report == null || hidden.isEmpty() ? List.of() : report.volumes();
         String reason = (volumes.size() == 1 ? "the" : "a") + " disk of broker " + broker + " is nearly full";
         return volumes.stream()
-                .filter(volume -> volume.figures().used() > Relief.BRIM
+                .filter(volume -> volume.figures().used() > Evacuation.BRIM
                         || volume.figures().lacksReserve())
                 .flatMap(volume -> purge(forRoom(image, hidden, broker, volume), reason).stream());
     }

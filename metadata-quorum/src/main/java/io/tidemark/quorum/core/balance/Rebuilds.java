@@ -35,19 +35,19 @@ final class Rebuilds {
 
     private static Map<PartitionId, Site> sites(Layout layout, BrokerDisks broker, Consumer<String> obstacles) {
         Node node = layout.nodes.get(broker.brokerId());
-        List<Part> lost = layout.parts.stream()
+        List<PlannedPartition> lost = layout.parts.stream()
                 .filter(part -> part.state.replicas().contains(node.id)
                         && isGivenUp(broker.offlineDisk(part.state.id()))
                         && part.state.hasLeader()
                         && layout.nodes.get(part.state.leader()).report != null)
-                .sorted(Comparator.<Part>comparingInt(part -> part.state.isr().size())
+                .sorted(Comparator.<PlannedPartition>comparingInt(part -> part.state.isr().size())
                         .thenComparing(part -> part.state.id()))
                 .toList();
         Map<PartitionId, Site> sites = new TreeMap<>();
-        Part stuck = null;
+        PlannedPartition stuck = null;
         for (int i = 0; i < lost.size() && sites.size() < MOST_AT_ONCE; i++) {
-            Part part = lost.get(i);
-            Optional<String> directory = node.room.take(part, Relief.FULL);
+            PlannedPartition part = lost.get(i);
+            Optional<String> directory = node.room.take(part, Evacuation.FULL);
             if (directory.isPresent()) {
                 sites.put(part.state.id(), Site.in(directory.get()));
             } else if (stuck == null) {

@@ -25,7 +25,7 @@ final class Room {
     private static final double MARGIN_AFTER_FAILURE = 0.02;
 
     /** @param left the bytes that are still to be written */
-    private record Copy(Part part, DirectoryLoad directory, long left) {}
+    private record Copy(PlannedPartition part, DirectoryLoad directory, long left) {}
 
     /** Null for a broker with one plain directory, whose id is "" here. */
     private final BrokerDisks disks;
@@ -39,7 +39,7 @@ final class Room {
     private final Map<String, Long> promised = new HashMap<>();
 
     private final List<Copy> copies = new ArrayList<>();
-    private final Map<Part, Long> waiting = new LinkedHashMap<>();
+    private final Map<PlannedPartition, Long> waiting = new LinkedHashMap<>();
     private DiskChoice choice;
 
     /** @param reported null if the broker has not reported */
@@ -77,7 +77,7 @@ final class Room {
     }
 
     /** Notes a replica outside the ISR, which has {@code held} bytes so far. */
-    void catchesUp(Part part, long held) {
+    void catchesUp(PlannedPartition part, long held) {
         Site site = disks == null ? Site.in("") : disks.site(part.state.id());
         DirectoryLoad directory = directories.get(site.moving() ? site.target() : site.directory());
         if (directory != null) {
@@ -107,19 +107,19 @@ final class Room {
     }
 
     /** Returns the copies under way that would reach the reserve of their directory, with the bytes that they still need. */
-    Map<Part, Long> waiting() {
+    Map<PlannedPartition, Long> waiting() {
         return waiting;
     }
 
     /** Returns the fraction that is in use of the disk with that replica; 0 if unknown. */
-    double usedAround(Part part) {
+    double usedAround(PlannedPartition part) {
         DirectoryLoad directory =
                 directories.get(disks == null ? "" : disks.site(part.state.id()).directory());
         return directory == null ? 0 : directory.used();
     }
 
     /** True if one directory can take the replica, and stays within that fraction of its disk. */
-    boolean takes(Part part, double limit) {
+    boolean takes(PlannedPartition part, double limit) {
         for (DirectoryLoad directory : open) {
             if (takes(directory, part, limit)) {
                 return true;
@@ -129,7 +129,7 @@ final class Room {
     }
 
     /** Chooses such a directory, and promises its room to the replica. */
-    Optional<String> take(Part part, double limit) {
+    Optional<String> take(PlannedPartition part, double limit) {
         if (choice == null && disks != null) {
             choice = new DiskChoice(disks, wallMs);
         }
@@ -141,7 +141,7 @@ final class Room {
         return chosen;
     }
 
-    private boolean takes(DirectoryLoad directory, Part part, double limit) {
+    private boolean takes(DirectoryLoad directory, PlannedPartition part, double limit) {
         return fits(
                 directory,
                 part.bytes + (part.failedForRoom ? (long) (MARGIN_AFTER_FAILURE * directory.capacity()) : 0),

@@ -123,14 +123,14 @@ public final class RunningMoves {
     }
 
     /** Without a report of the target, the bytes that it has copied would count twice. */
-    private static boolean lacksRoom(Node to, Part part) {
+    private static boolean lacksRoom(Node to, PlannedPartition part) {
         return to.report != null
-                && (to.room.usedAround(part) > Relief.BRIM || to.room.waiting().containsKey(part));
+                && (to.room.usedAround(part) > Evacuation.BRIM || to.room.waiting().containsKey(part));
     }
 
     /** The copy is done. Returns the move that can end now: this one, or one that replaces a lost replica instead. */
     private Optional<Move> freed(Move move) {
-        Part part = move.part();
+        PlannedPartition part = move.part();
         if (part.state.isr().contains(move.to().id)) {
             if (part.state.isr().size() > part.state.minIsr()) {
                 return Optional.of(move);
@@ -152,18 +152,18 @@ public final class RunningMoves {
     }
 
     /** True if the broker is in the ELR, and may only be restarting. */
-    private boolean keepsSeat(Part part, Node node) {
+    private boolean keepsSeat(PlannedPartition part, Node node) {
         long keptMs = Math.min(SEAT_KEPT_MS, BalanceSettings.of(layout.image).replaceAfterMs());
         return part.state.elr().contains(node.id) && (node.present || timers.absentMs(node, nowMs) < keptMs);
     }
 
     /** True if the racks allow the source to stay in the place of that replica, or a next move can restore them. */
     private boolean racksCanBeKept(Move move, Node gone) {
-        Part part = move.part();
+        PlannedPartition part = move.part();
         return layout.racksAllow(part, gone, move.from())
                 || layout.targets.stream()
                         .anyMatch(next -> part.placeOf(next) < 0
-                                && next.hasRoom(part, Relief.BRIM)
+                                && next.hasRoom(part, Evacuation.BRIM)
                                 && layout.racksAllow(part, gone, next));
     }
 }

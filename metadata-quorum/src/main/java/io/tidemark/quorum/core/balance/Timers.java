@@ -79,7 +79,7 @@ final class Timers {
         return node.present ? -1 : nowMs - absentSince.get(node.id);
     }
 
-    boolean hasStalled(Part part, Node target) {
+    boolean hasStalled(PlannedPartition part, Node target) {
         Progress last = stalled.isEmpty() ? null : stalled.get(part.state.id());
         return last != null && last.target() == target.id;
     }

@@ -18,7 +18,7 @@ import java.util.function.Function;
  * Hands out the records of a loaded share partition, to one seat at a time: calls the next in line (Q5.8), reads the log
  * for it, and lets the core choose. Called on the partition loop only.
  */
-final class Dealer {
+final class RecordDispatcher {
     private static final int LEAST_READ_BYTES = 64 << 10;
     private static final int MOST_READ_BYTES = 16 << 20;
 
@@ -27,12 +27,12 @@ final class Dealer {
 
     private final SharePlace place;
     private final SharedPartition core;
-    private final Map<String, Seat> seats;
+    private final Map<String, MemberSlot> seats;
     private final Function<ShareEvent, List<Run>> step;
     private final ShareCounts counts;
 
     /** The seat that was called and has not answered; null if there is none. */
-    private Seat called;
+    private MemberSlot called;
 
     private boolean reading;
     private long bytesPerRecord = 1 << 10;
@@ -41,10 +41,10 @@ final class Dealer {
      * @param seats the current seat of each member
      * @param step passes an event to the core and returns the acquired records; {@link #callNext} follows
      */
-    Dealer(
+    RecordDispatcher(
             SharePlace place,
             SharedPartition core,
-            Map<String, Seat> seats,
+            Map<String, MemberSlot> seats,
             Function<ShareEvent, List<Run>> step,
             ShareCounts counts) {
         this.place = place;
@@ -63,7 +63,7 @@ final class Dealer {
         }
     }
 
-    private Optional<Seat> next(QueueSettings settings) {
+    private Optional<MemberSlot> next(QueueSettings settings) {
         return reading
                 ? Optional.empty()
                 : Optional.ofNullable(core.nextInLine(place.visibleEnd(settings), settings.limits()))
@@ -71,13 +71,13 @@ final class Dealer {
     }
 
     /** The seat wants no records now, or has left. */
-    void pass(Seat seat) {
+    void pass(MemberSlot seat) {
         core.line().stepsOut(seat.member());
         called = called == seat ? null : called;
         callNext();
     }
 
-    void take(Seat seat, Seat.Order order, Consumer<Seat.Served> then) {
+    void take(MemberSlot seat, MemberSlot.Order order, Consumer<MemberSlot.Served> then) {
         QueueSettings settings = place.settings();
         called = called == seat ? null : called;
         core.line().waits(seat.member(), null);
@@ -86,22 +86,22 @@ final class Dealer {
             new Deal(seat, order, settings, then).read();
         } else {
             callNext();
-            then.accept(Seat.Served.NOTHING);
+            then.accept(MemberSlot.Served.NOTHING);
         }
     }
 
     /** One read for one seat. */
     private final class Deal {
-        private final Seat seat;
-        private final Seat.Order order;
-        private final Consumer<Seat.Served> then;
+        private final MemberSlot seat;
+        private final MemberSlot.Order order;
+        private final Consumer<MemberSlot.Served> then;
         private final boolean committed;
         private final Span offer;
         private final long wanted;
         private final long newFrom = core.end();
         private final long begunMs = place.loop().now().ms();
 
-        private Deal(Seat seat, Seat.Order order, QueueSettings settings, Consumer<Seat.Served> then) {
+        private Deal(MemberSlot seat, MemberSlot.Order order, QueueSettings settings, Consumer<MemberSlot.Served> then) {
             this.seat = seat;
             this.order = order;
             this.then = then;
@@ -157,7 +157,7 @@ final class Dealer {
                 place.partition().damage().met(offer.first());
                 refuse(ErrorCode.KAFKA_STORAGE_ERROR);
             } else if (seats.get(seat.member()) != seat) {
-                end(Seat.Served.NOTHING);
+                end(MemberSlot.Served.NOTHING);
             } else {
                 bytesPerRecord = batches.bytesPerRecord();
                 List<Run> ranges = step.apply(batches.event(seat.member(), order.demand()));
@@ -165,24 +165,24 @@ final class Dealer {
                 List<FileSlice> sent = batches.cut(ranges);
                 Tally ofTopic = place.loop().tally(place.partition().name().topic());
                 sent.forEach(part -> ofTopic.add(Counted.BYTES_OUT, part.length()));
-                end(new Seat.Served(ErrorCode.NONE, ranges, sent, 0));
+                end(new MemberSlot.Served(ErrorCode.NONE, ranges, sent, 0));
             }
             slice.release();
         }
 
         private void decline(int bytes) {
             core.line().waits(seat.member(), offer);
-            end(new Seat.Served(ErrorCode.NONE, List.of(), List.of(), bytes));
+            end(new MemberSlot.Served(ErrorCode.NONE, List.of(), List.of(), bytes));
         }
 
         private void refuse(ErrorCode error) {
             if (seats.get(seat.member()) == seat) {
                 core.line().stepsOut(seat.member());
             }
-            end(Seat.Served.refused(error));
+            end(MemberSlot.Served.refused(error));
         }
 
-        private void end(Seat.Served served) {
+        private void end(MemberSlot.Served served) {
             reading = false;
             then.accept(served);
             callNext();

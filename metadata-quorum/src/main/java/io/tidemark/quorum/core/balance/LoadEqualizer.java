@@ -12,7 +12,7 @@ import java.util.PriorityQueue;
 import java.util.function.Predicate;
 
 /** Closes the gaps between brokers, in the loads of their replicas or of their leaders: steps 5 and 6 of R7.110. */
-final class Evening {
+final class LoadEqualizer {
     /** Fractions of the mean load. */
     static final double BEGINS = 0.20;
 
@@ -48,7 +48,7 @@ final class Evening {
     private final Map<Load, BitSet> tried = new EnumMap<>(Load.class);
 
     /** @param reason EVEN or LEADERS */
-    Evening(Layout layout, Timers timers, MoveReason reason, boolean knowsWriteRates) {
+    LoadEqualizer(Layout layout, Timers timers, MoveReason reason, boolean knowsWriteRates) {
         this.layout = layout;
         this.timers = timers;
         this.reason = reason;
@@ -87,7 +87,7 @@ final class Evening {
     private Move next() {
         PriorityQueue<Gap> gaps = new PriorityQueue<>(layout.isFull() ? List.of() : gaps(true));
         for (Gap gap = gaps.poll(); gap != null; gap = gaps.poll()) {
-            Part part = isRackOpen(gap) ? best(gap) : null;
+            PlannedPartition part = isRackOpen(gap) ? best(gap) : null;
             if (part != null) {
                 return new Move(part, gap.high(), gap.low(), reason);
             }
@@ -136,23 +136,23 @@ final class Evening {
                                         .anyMatch(part -> part.keepsSpread(gap.high().rack, rack)));
     }
 
-    private boolean fits(Part part, Gap gap) {
+    private boolean fits(PlannedPartition part, Gap gap) {
         return reason == MoveReason.LEADERS
                 ? part.replicas[0] == gap.high() && part.placeOf(gap.low()) > 0
                 : part.placeOf(gap.low()) < 0 && part.keepsSpread(gap.high().rack, gap.low().rack);
     }
 
     /** Returns the partition that closes most of the gap for its cost, or null. */
-    private Part best(Gap gap) {
+    private PlannedPartition best(Gap gap) {
         Load load = gap.load();
         double width = gap.high().level(load) - gap.low().level(load);
         double effect = 1 / gap.high().weight(load) + 1 / gap.low().weight(load);
         double overhead = 1 + layout.mean(Load.BYTES) / layout.mean(Load.REPLICAS) / 10;
         double[] spare =
                 known.stream().mapToDouble(other -> spare(other, gap.high())).toArray();
-        Part best = null;
+        PlannedPartition best = null;
         double most = 0;
-        for (Part part : gap.high().parts) {
+        for (PlannedPartition part : gap.high().parts) {
             double closed = width - Math.abs(width - effect * load.of(part));
             double score = reason == MoveReason.LEADERS ? closed : closed / (part.bytes + overhead);
             if (score * (1 + TIE) > most && part.isFree() && fits(part, gap)) {
@@ -180,7 +180,7 @@ final class Evening {
     }
 
     /** Below 1 if the partition is more than its broker can spare: the gap that it opens would cost further moves. */
-    private double spared(Part part, double[] spare) {
+    private double spared(PlannedPartition part, double[] spare) {
         double share = 1;
         for (int i = 0; i < spare.length; i++) {
             double lost = known.get(i).of(part);
@@ -190,32 +190,32 @@ final class Evening {
     }
 
     /** The share that the higher broker has in both brokers' replicas of that topic. */
-    private double crowding(Part part, Gap gap) {
+    private double crowding(PlannedPartition part, Gap gap) {
         int high = layout.topicsOf(gap.high()).getOrDefault(part.topic.id(), 0);
         return high / (1.0 + high + layout.topicsOf(gap.low()).getOrDefault(part.topic.id(), 0));
     }
 
-    private boolean helps(Part part, Gap gap) {
+    private boolean helps(PlannedPartition part, Gap gap) {
         double own = layout.growth(gap.load(), gap.high(), part, -1) + layout.growth(gap.load(), gap.low(), part, 1);
         double all = layout.growth(loads, gap.high(), part, -1) + layout.growth(loads, gap.low(), part, 1);
         return all < (1 - MOST_UNDONE) * own
                 && (reason == MoveReason.LEADERS
-                        || gap.low().hasRoom(part, Relief.ROOMY) && !timers.hasStalled(part, gap.low()));
+                        || gap.low().hasRoom(part, Evacuation.ROOMY) && !timers.hasStalled(part, gap.low()));
     }
 
     /** Explains a gap that {@link #close} has left. */
     String obstacle(Gap gap) {
-        List<Part> fitting =
+        List<PlannedPartition> fitting =
                 gap.high().parts.stream().filter(part -> fits(part, gap)).toList();
         String why;
         if (reason == MoveReason.EVEN
-                && fitting.stream().noneMatch(part -> gap.low().hasRoom(part, Relief.ROOMY))) {
+                && fitting.stream().noneMatch(part -> gap.low().hasRoom(part, Evacuation.ROOMY))) {
             why = "any disk of broker " + gap.low().id + " would be filled beyond 80 % or into its reserve";
         } else if (fitting.stream().anyMatch(part -> part.state.placing().pinned())) {
             why = "clients have placed the partitions that could move; 'tidemark balance unpin' frees them";
         } else if (fitting.stream().anyMatch(part -> part.isNew)) {
             why = "the partitions that could move are less than ten minutes old";
-        } else if (fitting.stream().noneMatch(Part::isFree)) {
+        } else if (fitting.stream().noneMatch(PlannedPartition::isFree)) {
             why = "the partitions that could move are being reassigned, or lack a replica in sync";
         } else {
             why = "each move would widen another gap; more partitions or equal disks would help";

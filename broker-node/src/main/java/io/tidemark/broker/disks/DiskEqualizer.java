@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Chooses the next replica to move between the disks of one broker (D11). Pure. */
-final class DiskEvening {
+final class DiskEqualizer {
     private static final double FULL = 0.70;
     private static final double GAP = 0.15;
     /** A move that narrows the gap by less is not worth its pause. */
@@ -20,7 +20,7 @@ final class DiskEvening {
         }
     }
 
-    private DiskEvening() {}
+    private DiskEqualizer() {}
 
     /**
      * Returns each disk that is too full with the emptiest one; the fullest first.

@@ -13,7 +13,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** Finds the targets for replicas that have to leave their brokers: steps 1 to 4 of R7.110. */
-final class Relief {
+final class Evacuation {
     /** Fractions of a disk: the limit of a target, the beginning of relief, and the limit in an evacuation. */
     static final double ROOMY = 0.80;
 
@@ -23,13 +23,13 @@ final class Relief {
     /** The bytes count twice, because their gaps cost most to close afterwards. */
     private static final List<Load> WEIGHED = List.of(Load.BYTES, Load.BYTES, Load.WRITES, Load.REPLICAS);
 
-    private static final Comparator<Part> LARGEST = Comparator.comparingLong(part -> -part.bytes);
+    private static final Comparator<PlannedPartition> LARGEST = Comparator.comparingLong(part -> -part.bytes);
 
     private final Layout layout;
     private final Timers timers;
     private final Consumer<String> obstacles;
 
-    Relief(Layout layout, Timers timers, Consumer<String> obstacles) {
+    Evacuation(Layout layout, Timers timers, Consumer<String> obstacles) {
         this.layout = layout;
         this.timers = timers;
         this.obstacles = obstacles;
@@ -41,11 +41,11 @@ final class Relief {
     }
 
     void evacuate(List<Node> brokers, MoveReason reason) {
-        record Replica(Node node, Part part) {}
+        record Replica(Node node, PlannedPartition part) {}
         List<Replica> replicas = new ArrayList<>();
         brokers.forEach(node -> node.parts.forEach(part -> replicas.add(new Replica(node, part))));
         // A client's reassignment counts as finished, but may never end.
-        for (Part part : layout.parts) {
+        for (PlannedPartition part : layout.parts) {
             if (part.state.reassigning() && !part.state.placing().moving()) {
                 brokers.stream()
                         .filter(node -> part.state.removing().contains(node.id))
@@ -54,10 +54,10 @@ final class Relief {
         }
         replicas.sort(Comparator.comparing(
                 Replica::part,
-                Comparator.<Part>comparingInt(part -> part.state.isr().size()).thenComparing(LARGEST)));
+                Comparator.<PlannedPartition>comparingInt(part -> part.state.isr().size()).thenComparing(LARGEST)));
         Set<String> told = new HashSet<>();
         for (Replica replica : replicas) {
-            Part part = replica.part();
+            PlannedPartition part = replica.part();
             if (layout.isFull()) {
                 return;
             }
@@ -70,7 +70,7 @@ final class Relief {
         }
     }
 
-    private Optional<String> hindrance(Part part, Node from) {
+    private Optional<String> hindrance(PlannedPartition part, Node from) {
         if (!part.state.hasLeader()) {
             return Optional.of("it has no leader to copy from; start one of its brokers"
                     + (part.topic.hidden() ? ", or purge the topic" : ""));
@@ -107,13 +107,13 @@ final class Relief {
     }
 
     private void relieve(Node node) {
-        List<Part> parts = node.parts.stream()
+        List<PlannedPartition> parts = node.parts.stream()
                 .filter(part -> !part.topic.hidden() && part.bytes > 0)
-                .sorted(Comparator.<Part, Boolean>comparing(
+                .sorted(Comparator.<PlannedPartition, Boolean>comparing(
                                 part -> part.state.placing().pinned())
                         .thenComparing(LARGEST))
                 .toList();
-        for (Part part : parts) {
+        for (PlannedPartition part : parts) {
             if (node.filled() <= ROOMY || layout.isFull()) {
                 return;
             }
@@ -128,12 +128,12 @@ final class Relief {
 
     void spreadOverRacks() {
         long racks = layout.targets.stream().map(node -> node.rack).distinct().count();
-        List<Part> narrow = layout.parts.stream()
+        List<PlannedPartition> narrow = layout.parts.stream()
                 .filter(part -> racks > 1 && part.isFree() && racksOf(part) < Math.min(racks, part.replicas.length))
                 .sorted(LARGEST)
                 .toList();
-        Part stuck = null;
-        for (Part part : narrow) {
+        PlannedPartition stuck = null;
+        for (PlannedPartition part : narrow) {
             Node from = Stream.of(part.replicas)
                     .max(Comparator.<Node>comparingInt(node -> part.replicasIn(node.rack))
                             .thenComparingDouble(node -> -layout.growth(Load.OF_REPLICAS, node, part, -1)))
@@ -150,7 +150,7 @@ final class Relief {
         }
     }
 
-    private static long racksOf(Part part) {
+    private static long racksOf(PlannedPartition part) {
         double racks = 0;
         for (Node node : part.replicas) {
             racks += 1.0 / part.replicasIn(node.rack);
@@ -159,7 +159,7 @@ final class Relief {
     }
 
     /** Prefers the rack with the fewest other replicas, and then the smallest sum of squares. False if no broker fits. */
-    private boolean move(Part part, Node from, MoveReason reason) {
+    private boolean move(PlannedPartition part, Node from, MoveReason reason) {
         ToIntFunction<Node> neighbours = to -> part.replicasIn(to.rack) - (to.rack.equals(from.rack) ? 1 : 0);
         Optional<Node> target = !part.movable
                 ? Optional.empty()

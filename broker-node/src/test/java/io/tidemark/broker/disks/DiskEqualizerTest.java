@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** D11, on two disks of 100 bytes. */
 @Tag("core")
-class DiskEveningTest {
+class DiskEqualizerTest {
     private static DiskState disk(String id, long used, boolean cordoned) {
         return new DiskState(id, id, DiskState.Status.ONLINE, cordoned, 100, 100 - used, "");
     }
@@ -36,9 +36,9 @@ class DiskEveningTest {
                 .collect(Collectors.toMap(
                         size -> new PartitionId(new TopicId(1, 1), Integer.parseInt(size)), Long::valueOf));
 
-        assertThat(DiskEvening.uneven(List.of(disk("a", full, false), disk("b", empty, cordoned)), false).stream()
+        assertThat(DiskEqualizer.uneven(List.of(disk("a", full, false), disk("b", empty, cordoned)), false).stream()
                         .findFirst()
-                        .flatMap(pair -> DiskEvening.best(pair, bytes))
+                        .flatMap(pair -> DiskEqualizer.best(pair, bytes))
                         .map(PartitionId::partition))
                 .isEqualTo(Optional.ofNullable(moved));
     }
@@ -46,7 +46,7 @@ class DiskEveningTest {
     @ParameterizedTest
     @CsvSource({"60, 40, 1", "60, 46, 0"})
     void goesOnUntilTheGapIsClosed(long full, long empty, int pairs) {
-        assertThat(DiskEvening.uneven(List.of(disk("a", full, false), disk("b", empty, false)), true))
+        assertThat(DiskEqualizer.uneven(List.of(disk("a", full, false), disk("b", empty, false)), true))
                 .hasSize(pairs);
     }
 }

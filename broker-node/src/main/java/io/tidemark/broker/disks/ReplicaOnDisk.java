@@ -23,12 +23,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param movable false while it is damaged or out of service
  * @param inSync what its log holds if it is in the ISR; else null
  */
-record Sighting(String directory, String target, boolean renaming, boolean movable, long bytes, SeatReport inSync) {
-    static Sighting of(int broker, PartitionHost host) {
+record ReplicaOnDisk(String directory, String target, boolean renaming, boolean movable, long bytes, SeatReport inSync) {
+    static ReplicaOnDisk of(int broker, PartitionHost host) {
         LogMove move = host.move();
         Replica replica = host.replica();
         boolean sound = !host.failed() && host.state() != null && replica.damage() == null;
-        return new Sighting(
+        return new ReplicaOnDisk(
                 host.directory().id(),
                 move == null ? "" : move.target().id(),
                 move != null && move.renaming(),
@@ -46,13 +46,13 @@ record Sighting(String directory, String target, boolean renaming, boolean movab
      * @param wanted where replicas belong; a move that leads elsewhere is cancelled
      * @param others further replicas to look at
      */
-    static CompletableFuture<Map<PartitionId, Sighting>> survey(
+    static CompletableFuture<Map<PartitionId, ReplicaOnDisk>> survey(
             int broker,
             Partitions partitions,
             boolean dropOffline,
             Map<PartitionId, String> wanted,
             Set<PartitionId> others) {
-        Map<PartitionId, Sighting> seen = new ConcurrentHashMap<>();
+        Map<PartitionId, ReplicaOnDisk> seen = new ConcurrentHashMap<>();
         List<CompletableFuture<Void>> loops = new ArrayList<>();
         for (PartitionLoop loop : partitions.loops()) {
             loops.add(CompletableFuture.runAsync(

@@ -5,7 +5,7 @@ import io.tidemark.model.metadata.TopicState;
 import java.util.Objects;
 
 /** One partition in a {@link Layout}. */
-final class Part {
+final class PlannedPartition {
     final TopicState topic;
     final PartitionState state;
     final long bytes;
@@ -22,7 +22,7 @@ final class Part {
     /** The directory for the new replica of its planned move; "" if the target has one plain directory. */
     String directory = "";
 
-    Part(TopicState topic, PartitionState state, Loads loads) {
+    PlannedPartition(TopicState topic, PartitionState state, Loads loads) {
         Loads.OfPartition known = loads.of(state.id());
         this.topic = topic;
         this.state = state;

@@ -12,7 +12,7 @@ import java.util.List;
  * The place of one share session at one partition. A seat that has got nothing waits in the partition's line, and costs
  * nothing until it is called.
  */
-public final class Seat {
+public final class MemberSlot {
     /** A share session. Its methods may be called on any thread. */
     public interface Owner {
         String group();
@@ -31,7 +31,7 @@ public final class Seat {
          * There may be records or an error for the seat. The partition serves nobody else until the owner has called
          * {@link Queues#take} or {@link Queues#pass}, in a later task.
          */
-        void called(Seat seat);
+        void called(MemberSlot seat);
     }
 
     /** @param minBytes fewer new bytes at the end of the log are left there */
@@ -60,7 +60,7 @@ public final class Seat {
     /** Used on the partition loop only. */
     private boolean dismissed;
 
-    public Seat(Owner owner, PartitionId partition) {
+    public MemberSlot(Owner owner, PartitionId partition) {
         this.owner = owner;
         this.partition = partition;
     }
