@@ -29,6 +29,15 @@ public final class Cleaner {
     /** The offers of all partitions arrive within this time, and are compared before one is chosen. */
     private static final long GATHER_NANOS = 20_000_000;
 
+    /**
+     * One of so many rounds goes to the log that has been due for the longest time. A log that is due only for its
+     * tombstones has no dirty bytes, and would never come first while busy logs keep the cleaner at work (G1.3).
+     */
+    private static final int ROUNDS_PER_OLDEST = 4;
+
+    private static final Comparator<Offer> BY_URGENCY = Comparator.comparing(Offer::backlog, Backlog.BY_URGENCY);
+    private static final Comparator<Offer> BY_WAIT = Comparator.comparingLong(Offer::dueSince).reversed().thenComparing(BY_URGENCY);
+
     /** The thread, the clocks and the limits of a cleaner. */
     public interface Host {
         /** Runs a task on the cleaner's thread, after a delay in nanoseconds. Any thread may call this. */
@@ -59,7 +68,8 @@ public final class Cleaner {
      */
     public record Limits(int sliceBytes, long tableBytes, double bytesPerSecond) {}
 
-    private record Offer(Cleanable partition, SealedLog log, Backlog backlog) {}
+    /** @param dueSince the number of rounds that had begun when the log became due */
+    private record Offer(Cleanable partition, SealedLog log, Backlog backlog, long dueSince) {}
 
     /** A step of a round. */
     private interface Step {
@@ -77,6 +87,7 @@ public final class Cleaner {
 
     private Round round;
     private long beganMs;
+    private long roundsBegun;
     /** The dirty bytes of all logs that were due when the round began. */
     private long dirtyBytes;
 
@@ -111,12 +122,13 @@ public final class Cleaner {
         if (chosen != null && chosen.partition == partition || failure != null && nowMs() < failure.retryAtMs()) {
             return;
         }
-        due.remove(partition.name());
+        Offer earlier = due.remove(partition.name());
+        long dueSince = earlier == null ? roundsBegun : earlier.dueSince;
         try {
             Backlog backlog = Backlog.of(log, wallMs);
             partition.status(partition.status().with(backlog));
             if (backlog.due()) {
-                due.put(partition.name(), new Offer(partition, log, backlog));
+                due.put(partition.name(), new Offer(partition, log, backlog, dueSince));
                 host.after(GATHER_NANOS, this::choose);
             }
         } catch (IOException | RuntimeException e) {
@@ -128,7 +140,8 @@ public final class Cleaner {
         if (chosen != null || due.isEmpty()) {
             return;
         }
-        chosen = Collections.max(due.values(), Comparator.comparing(Offer::backlog, Backlog.BY_URGENCY));
+        roundsBegun++;
+        chosen = Collections.max(due.values(), roundsBegun % ROUNDS_PER_OLDEST == 0 ? BY_WAIT : BY_URGENCY);
         dirtyBytes = due.values().stream()
                 .mapToLong(offer -> offer.backlog.dirtyBytes())
                 .sum();

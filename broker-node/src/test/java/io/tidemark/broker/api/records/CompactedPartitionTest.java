@@ -1,5 +1,14 @@
 package io.tidemark.broker.api.records;
 
+import io.tidemark.broker.storage.log.RoundResult;
+import io.tidemark.broker.storage.log.NewSegment;
+import io.tidemark.broker.storage.compaction.CompactionStatus;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.compaction.Cleanable;
+import io.tidemark.broker.storage.log.SealedLog;
+import java.util.function.Consumer;
+import java.util.ArrayList;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.partition.PartitionHost;
@@ -45,6 +54,69 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
         assertThat(compactedAt(WRITTEN_MS)).isEqualTo(2);
         write("e");
         assertThat(compactedAt(WRITTEN_MS)).isEqualTo(4);
+    }
+
+    @Test
+    void dirtierLogsThatAreAlwaysDueStarveNoOther() {
+        topic = configured(
+                "cleanup.policy", "compact", "internal.segment.bytes", "1", "min.cleanable.dirty.ratio", "0.4", "flush.messages", "1");
+        write("a", "b", "c");
+        SealedLog allDirty = host().log().sealed(3);
+        assertThat(compactedAt(WRITTEN_MS)).isEqualTo(2);
+        write("d", "e");
+        List<Long> compactedTo = new ArrayList<>();
+        cleaner.offer(new BusyLog(allDirty, compactedTo), allDirty, WRITTEN_MS);
+
+        assertThat(compactedAt(WRITTEN_MS)).isEqualTo(4);
+        assertThat(compactedTo).hasSize(BusyLog.ROUNDS).startsWith(2L);
+        assertThat(compactedTo.indexOf(4L)).as("rounds of dirtier logs before it").isBetween(1, 3);
+    }
+
+    /** Offers another dirty log whenever its round ends, and notes how far the real partition is compacted by then. */
+    private final class BusyLog implements Cleanable {
+        static final int ROUNDS = 20;
+
+        private final SealedLog log;
+        private final List<Long> compactedTo;
+        private final LogName name;
+
+        BusyLog(SealedLog log, List<Long> compactedTo) {
+            this.log = log;
+            this.compactedTo = compactedTo;
+            this.name = new LogName("busy", compactedTo.size());
+        }
+
+        @Override
+        public LogName name() {
+            return name;
+        }
+
+        @Override
+        public CompactionStatus status() {
+            return CompactionStatus.UNKNOWN;
+        }
+
+        @Override
+        public void status(CompactionStatus status) {}
+
+        @Override
+        public void swap(NewSegment segment, long cleanedTo, Consumer<Boolean> then) {
+            throw new AssertionError("all keys differ");
+        }
+
+        @Override
+        public void roundEnded(SealedLog began, RoundResult result, Runnable then) {
+            compactedTo.add(host().log().cleaned().firstDirty());
+            if (compactedTo.size() < ROUNDS) {
+                cleaner.offer(new BusyLog(log, compactedTo), log, WRITTEN_MS);
+            }
+            then.run();
+        }
+
+        @Override
+        public void damagedAt(long offset) {
+            throw new AssertionError("damaged at " + offset);
+        }
     }
 
     @Test
