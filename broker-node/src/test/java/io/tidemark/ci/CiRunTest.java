@@ -10,6 +10,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,15 +123,28 @@ class CiRunTest {
     }
 
     @Test
-    void theUtcDaySelectsOnePartInTurn() throws Exception {
-        for (String time : List.of("1970-01-02T00:00:00Z", "1970-01-02T23:59:59Z", "1970-01-05T12:00:00Z")) {
-            itIs(time);
+    void everyFourHoursOfUtcTheNextThreePartsHaveTheirTurn() throws Exception {
+        write(
+                ".ci/parts.txt",
+                IntStream.rangeClosed(0, 7)
+                        .mapToObj(part -> part + " drill " + "abcdefgh".charAt(part))
+                        .toArray(String[]::new));
+        Map<String, String> drills = Map.of(
+                "1970-01-01T00:00:00Z", "abcd",
+                "1970-01-01T03:59:59Z", "abcd",
+                "1970-01-01T04:00:00Z", "aefg",
+                "1970-01-01T08:00:00Z", "ahbc",
+                "1970-01-02T00:00:00Z", "afgh");
+        for (Map.Entry<String, String> block : drills.entrySet()) {
+            itIs(block.getKey());
             passes();
-            assertThat(calls()).containsExactly(INSTALL, "lint", VERIFY, LONG_TESTS);
+            assertThat(calls()).startsWith(INSTALL, "lint", VERIFY);
+            assertThat(calls().stream()
+                            .filter(call -> call.startsWith("drill.sh"))
+                            .map(call -> call.replace("drill.sh run ", "")))
+                    .as(block.getKey())
+                    .containsExactly(block.getValue().split(""));
         }
-        itIs("1970-01-04T00:00:00Z");
-        passes();
-        assertThat(calls()).containsExactly(INSTALL, "lint", VERIFY, "build.sh", "conformance.sh --ci");
     }
 
     @Test
