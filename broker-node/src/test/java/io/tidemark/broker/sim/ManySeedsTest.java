@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fixed seeds for each feature, which take minutes; scripts/dev/sim.sh runs more of them. */
-@Tag("cluster")
+@Tag("long")
 @Tag("simulation")
 class ManySeedsTest {
     static final int SEEDS_A_BLOCK = 25;

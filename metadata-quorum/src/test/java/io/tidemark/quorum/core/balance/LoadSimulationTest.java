@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The balancer on random clusters. {@code -Dtidemark.balance.seeds=N} runs more of them; the figures are printed. */
-@Tag("cluster")
+@Tag("long")
 class LoadSimulationTest {
     private static final int SEEDS = Integer.getInteger("tidemark.balance.seeds", 12);
 

@@ -1,0 +1,22 @@
+package io.tidemark.broker.sim;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the first seeds of each feature in every build. {@link ManySeedsTest} runs enough of them to reach the rare cases. */
+@Tag("cluster")
+@Tag("simulation")
+class EachKindOfSeedTest {
+    private static final int SEEDS = 3;
+
+    @ParameterizedTest
+    @ValueSource(longs = {Simulation.COMPACTED_FROM, Simulation.SLOW_FROM, Mix.FIRST_SEED, Mix.SETTLED_FROM, Mix.TENDED_FROM, Mix.DISKS_FROM, Mix.FILLING_FROM})
+    void clustersKeepTheirPromises(long first) {
+        try (ErrorLog errors = new ErrorLog()) {
+            for (long seed = first; seed < first + SEEDS; seed++) {
+                SimulationTest.keepsItsPromises(errors, seed);
+            }
+        }
+    }
+}
