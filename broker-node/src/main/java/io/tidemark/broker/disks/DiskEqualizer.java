@@ -7,9 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Chooses the next replica to move between the disks of one broker (D11). Pure. */
+/**
+ * Chooses the next replica to move from a full disk of a broker to its emptiest one, so that the disks fill evenly
+ * (D11). {@link DiskKeeper} calls these pure functions while no other move is pending.
+ */
 final class DiskEqualizer {
+    /** Moves begin only from a disk that is fuller than this fraction. */
     private static final double FULL = 0.70;
+    /** The tolerated difference between the fills of two disks, as a fraction. */
     private static final double GAP = 0.15;
     /** A move that narrows the gap by less is not worth its pause. */
     private static final double LEAST_GAIN = 0.000_01;
@@ -25,7 +30,7 @@ final class DiskEqualizer {
     /**
      * Returns each disk that is too full with the emptiest one; the fullest first.
      *
-     * @param begun true if the last look has moved a replica: the gap is then closed also below 70 %
+     * @param begun true if the last decision has moved a replica: the gap is then closed also below 70 %
      */
     static List<Pair> uneven(List<DiskState> disks, boolean begun) {
         Comparator<DiskState> byFill = Comparator.comparingDouble(disk -> disk.filled(0));
@@ -39,7 +44,10 @@ final class DiskEqualizer {
                 .toList();
     }
 
-    /** Returns the replica that leaves the smallest gap. The target ends emptier than the source was, so none moves back. */
+    /**
+     * Returns the replica that leaves the smallest gap. The target ends emptier than the source was, so none moves
+     * back.
+     */
     static Optional<PartitionId> best(Pair pair, Map<PartitionId, Long> bytes) {
         return bytes.keySet().stream()
                 .sorted()

@@ -40,8 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the controllers how the broker's directories differ from the metadata, and acts on that metadata once nothing
- * differs. It works in rounds, one at a time:
+ * Keeps a broker's data directories and the metadata about them in step. It reports failures, returns and moves to the
+ * controllers, and acts on the metadata only once nothing differs. An order is a request of an operator or of this
+ * class, as for a move; a move is noted once the metadata has its target. The keeper works in rounds, one at a time:
  *
  * <pre>
  *   1. looks at the drives, and at the replicas on their loops; those of a failed directory have ended by then
@@ -49,8 +50,8 @@ import org.slf4j.LoggerFactory;
  *   3. otherwise: removes spare logs, answers orders, and begins the next move
  * </pre>
  *
- * A round looks at every move that is noted. So further moves follow each other without one, until the next round begins: a
- * round after each move would make the drain of a disk quadratic in its logs.
+ * A round looks at every move that is noted. So further moves follow each other without one, until the next round
+ * begins: a round after each move would make the drain of a disk quadratic in its logs.
  *
  * <p>The public methods may be called on any thread.
  */
@@ -63,9 +64,11 @@ public final class DiskKeeper {
     private static final long EVEN_AFTER_MS = 3_000;
 
     /**
+     * The keeper's access to the rest of the broker, or to the simulation.
+     *
      * @param newest returns an image that no loop is ahead of
      * @param thread runs one task at a time, and never waits for a disk
-     * @param unassigned returns how to remove a log that the metadata no longer has
+     * @param unassigned returns how to remove a log that the metadata does not assign to this broker
      * @param fatal receives the reason when the broker cannot continue
      */
     public record Ports(
@@ -79,7 +82,12 @@ public final class DiskKeeper {
             Supplier<Removal> unassigned,
             Consumer<String> fatal) {}
 
-    /** The inputs of one round. */
+    /**
+     * The inputs of one round.
+     *
+     * @param wanted the id of the directory that each moving replica should end in
+     * @param stuckLogs true if the round must search for {@link StuckLogs}
+     */
     private record Round(
             ClusterImage image,
             BrokerDisks disks,
@@ -93,22 +101,31 @@ public final class DiskKeeper {
     final DriveStates states;
     final MoveQueue moves = new MoveQueue();
     private final DiskConfig config;
+    /** The disk commands that wait for a round with nothing to report. */
     private final List<CompletableFuture<Void>> awaiting = new ArrayList<>();
 
-    /** The loops have been given this one. */
+    /** The latest image that was published to the partition loops. */
     private volatile ClusterImage image = ClusterImage.EMPTY;
 
+    /** The index of the last accepted report in the metadata log. No round begins on an older image. */
     private volatile long awaitedIndex;
     private volatile boolean stopped;
+    /** True while a round runs. */
     private boolean busy;
+    /** True if another round must follow the running one at once. */
     private boolean again;
     /** True while the last report has no answer, so that it may still take effect. */
     private boolean unsure;
 
+    /** Numbers the reports of this broker process. */
     private long revision;
+    /** Counts the moves that were begun, to give each attempt its own folder names. */
     private long attempts;
+    /** The time for which the metadata has lacked the failure of a directory, counted in ticks. */
     private long unreportedMs;
+    /** Before this time of the monotonic clock, the keeper orders no move of its own. */
     private long evenFromMs = Long.MIN_VALUE;
+    /** True while {@link DiskEqualizer} is in the middle of closing a gap between two disks. */
     private boolean evening;
     /** The moves that may follow the running one. */
     private Deque<PartitionId> due = new ArrayDeque<>();
@@ -168,7 +185,7 @@ public final class DiskKeeper {
         return image;
     }
 
-    /** Null unless the metadata has this incarnation. */
+    /** Returns this broker's disks in the image; null unless the image has its current broker epoch. */
     BrokerDisks disks(ClusterImage of) {
         BrokerState self = of.broker(ports.brokerId);
         return self == null || self.epoch() != ports.epoch.getAsLong()
@@ -182,7 +199,7 @@ public final class DiskKeeper {
         return whenSettledLater();
     }
 
-    /** The same, but begins no round. */
+    /** Like {@link #whenSettled}, but begins no round. */
     CompletableFuture<Void> whenSettledLater() {
         CompletableFuture<Void> settled = new CompletableFuture<>();
         awaiting.add(settled);
@@ -336,7 +353,7 @@ public final class DiskKeeper {
         beginNext(due, round, seen);
     }
 
-    /** Returns true if it has ordered moves. */
+    /** Orders the moves of {@link StuckLogs}. Returns true if there are any. */
     private boolean free(Round round, Map<PartitionId, ReplicaOnDisk> seen) {
         evenFromMs = ports.clock.now().ms() + EVEN_AFTER_MS;
         Map<String, LogDirectory> serving = round.look.serving();
@@ -384,7 +401,7 @@ public final class DiskKeeper {
         }
     }
 
-    /** Returns false if no move of the queue can begin. An order that waits for a moment without moves goes first. */
+    /** Begins the next move, and returns false if none can begin. Starts no move while a disk command is waiting. */
     private boolean beginNext(Deque<PartitionId> queue, Round round, Map<PartitionId, ReplicaOnDisk> seen) {
         Optional<PartitionId> next = stopped || !awaiting.isEmpty()
                 ? Optional.empty()

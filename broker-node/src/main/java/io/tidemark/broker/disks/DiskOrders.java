@@ -18,13 +18,16 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Carries out an operator's orders about the data directories of this broker. Each result completes when the metadata has
- * the change, or fails with a {@link DiskRefusal}. May be called on any thread.
+ * Carries out an operator's commands for the data directories of this broker: move, drain, online, format and forget.
+ * Each result completes when the metadata has the change, or fails with a {@link DiskRefusal}. May be called on any
+ * thread; the work runs on that of the {@link DiskKeeper}.
  */
 public final class DiskOrders {
     private final DiskKeeper keeper;
     private final Executor thread;
-    /** One drive is opened at a time, because each must see the spare folders of all others. */
+    /**
+     * The drive that is being opened, or null. Only one opens at a time: it must see the spare folders of all others.
+     */
     private Drive opening;
 
     public DiskOrders(DiskKeeper keeper) {
@@ -62,7 +65,7 @@ public final class DiskOrders {
         return disks;
     }
 
-    /** D9. A move to the directory that has the replica cancels its move. */
+    /** Requests the move of a replica to that directory (D9). Naming its present directory cancels its move. */
     public CompletableFuture<Void> move(PartitionId id, String path) {
         return inTurn(() -> {
             LogDirectory target = serving(path);
@@ -79,7 +82,7 @@ public final class DiskOrders {
         });
     }
 
-    /** D10: moves all replicas off a cordoned directory. Completes when the moves are noted. */
+    /** Moves all replicas off a cordoned directory (D10). Completes when the metadata has their targets. */
     public CompletableFuture<Void> drain(String path) {
         return inTurn(() -> {
             LogDirectory source = serving(path);
@@ -144,7 +147,7 @@ public final class DiskOrders {
         });
     }
 
-    /** D7: brings a directory back, or with {@code format} a new disk in. */
+    /** Brings an offline directory back online; with {@code format}, formats a new disk first (D7). */
     public CompletableFuture<Void> online(String path, boolean format) {
         return inTurn(() -> {
             Drive drive = drive(path);
@@ -188,7 +191,9 @@ public final class DiskOrders {
                 .thenCompose(settled -> settled);
     }
 
-    /** D8: gives an offline disk up for good, also its last copies of partitions. It is named by its path or its id. */
+    /**
+     * Gives an offline disk up for good, also its last copies of partitions (D8). It is named by its path or its id.
+     */
     public CompletableFuture<Void> forget(String name) {
         return inTurn(() -> {
             List<DiskState> offline = disks().disks().stream()

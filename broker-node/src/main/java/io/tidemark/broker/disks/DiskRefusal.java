@@ -2,7 +2,7 @@ package io.tidemark.broker.disks;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** An order about a data directory cannot be carried out. The message names the remedy. */
+/** The failure of a command of {@link DiskOrders}, with the Kafka error and the message for the operator. */
 public final class DiskRefusal extends RuntimeException {
     private final Errors error;
 

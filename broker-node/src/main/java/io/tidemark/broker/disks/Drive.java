@@ -6,14 +6,18 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** One entry of {@code log.dirs}, whichever disk is mounted there. */
+/**
+ * One entry of {@code log.dirs}, whichever disk is mounted there. It lasts as long as the broker, and gets a new
+ * {@link LogDirectory} each time its disk returns. The real broker and the simulation each implement it for
+ * {@link DiskKeeper}.
+ */
 public interface Drive {
     Path path();
 
     /** Returns the last directory that was opened here, also a failed one; null if there is none. */
     LogDirectory directory();
 
-    /** Why it is offline, or was so last. */
+    /** Returns the reason why the drive is offline, or was offline last. */
     String problem();
 
     /**
@@ -24,7 +28,7 @@ public interface Drive {
      */
     CompletableFuture<Void> reopen(boolean format, BrokenMoves moves, Set<String> taken);
 
-    /** Null while it is offline. */
+    /** Returns the directory; null while the drive is offline. */
     default LogDirectory serving() {
         LogDirectory directory = directory();
         return directory == null || directory.failed() ? null : directory;

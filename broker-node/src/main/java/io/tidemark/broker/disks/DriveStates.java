@@ -14,20 +14,25 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Knows what the controllers have heard of each drive, and words the next report. Called on the keeper's thread only. */
+/**
+ * Tracks the drive states that the controllers have confirmed, and builds the next report. Called on the thread of the
+ * {@link DiskKeeper} only.
+ */
 final class DriveStates {
     /** The free bytes are reported when they have changed by this part of the disk. */
     private static final int STEPS = 100;
 
-    /** The drives at one moment. */
+    /** A snapshot of the drives: the online directories by id, and the failed ones. */
     record Look(Map<String, LogDirectory> serving, List<LogDirectory> failed) {}
 
     private final List<? extends Drive> drives;
+    /** The time after which the replicas of an offline disk are rebuilt on others; negative for never (D8). */
     private final long rebuildDelayMs;
-    /** The last look that the metadata has confirmed. */
+    /** The last snapshot that the metadata has confirmed. */
     private Look confirmed;
 
     private final Map<String, Long> offlineSinceMs = new HashMap<>();
+    /** The ids of the offline disks that an operator has given up for good. Reports leave them out. */
     private final Set<String> forgotten = new HashSet<>();
 
     DriveStates(List<? extends Drive> drives, long rebuildDelayMs) {
@@ -69,7 +74,7 @@ final class DriveStates {
         forgotten.add(id);
     }
 
-    /** With the present figures. */
+    /** Describes an online directory, with its size and free bytes as last measured. */
     static DiskState state(LogDirectory directory, Predicate<Path> cordoned) {
         return new DiskState(
                 directory.id(),
@@ -110,7 +115,7 @@ final class DriveStates {
                 && Math.abs(old.capacity() - now.capacity()) <= step;
     }
 
-    /** Says what has changed, but for the free bytes. */
+    /** Describes each change of a disk in words, for the log and the report. Ignores the free bytes. */
     static List<String> news(Look look, BrokerDisks before, BrokerDisks after) {
         List<String> words = new ArrayList<>();
         for (DiskState now : after.disks()) {

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The moves between the disks of a broker, from their order until the metadata has their end (D9). The metadata is the
- * queue, so it survives a restart. Called on the keeper's thread only.
+ * Tracks the moves of replicas between the disks of a broker, from the request (the order) until the metadata has their
+ * end (D9). The metadata is the queue, so it survives a restart: the {@link Site} of a replica names its directory and
+ * the target of its move. Called on the thread of the {@link DiskKeeper} only.
  */
 final class MoveQueue {
     private static final Logger LOG = LoggerFactory.getLogger(MoveQueue.class);
@@ -31,8 +32,11 @@ final class MoveQueue {
     private record Wish(String directory, CompletableFuture<Void> noted) {}
 
     private final Map<PartitionId, Wish> wishes = new TreeMap<>();
+    /** The time of the last attempt at each move, by the monotonic clock. */
     private final Map<PartitionId, Long> triedMs = new HashMap<>();
+    /** The sites from which {@link #noted} was computed; null at first. */
     private Map<PartitionId, Site> sites;
+    /** The moves that the metadata has, each with the id of its target directory. */
     private final Map<PartitionId, String> noted = new TreeMap<>();
 
     /** Completes when the metadata has the move, or when the replica is in that directory. */
@@ -95,7 +99,7 @@ final class MoveQueue {
         return sites;
     }
 
-    /** Answers the orders of a survey after which nothing was to be reported. */
+    /** Completes or fails the waiting orders. Called after a round that had nothing to report. */
     void settle(BrokerDisks disks, Map<PartitionId, String> wanted, Map<PartitionId, ReplicaOnDisk> seen) {
         for (PartitionId id : List.copyOf(wishes.keySet())) {
             String directory = wishes.get(id).directory;
@@ -149,8 +153,8 @@ final class MoveQueue {
     }
 
     /**
-     * Returns the replicas whose copies may begin, one after the other; none while one runs. A move that has failed lets the
-     * others pass.
+     * Returns the replicas whose copies may begin, one after the other; none while one runs. A move that has failed
+     * lets the others pass.
      */
     Deque<PartitionId> due(Map<PartitionId, ReplicaOnDisk> seen, long nowMs) {
         if (seen.values().stream().anyMatch(replica -> !replica.target().isEmpty())) {

@@ -16,12 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A running replica, as its loop has seen it.
+ * A snapshot of the place and size of a running replica. It is taken on the partition loop, so that {@link DiskKeeper}
+ * can decide on its own thread.
  *
+ * @param directory the id of the directory that has its log
  * @param target the id of the directory that it is being copied to; "" if none
- * @param renaming true if nobody can say in which of the two it is
+ * @param renaming true while its move renames the folders, so that the log may be in either directory
  * @param movable false while it is damaged or out of service
- * @param inSync what its log holds if it is in the ISR; else null
+ * @param inSync the offsets and leader epochs of its log if it is movable and in the ISR; else null
  */
 record ReplicaOnDisk(String directory, String target, boolean renaming, boolean movable, long bytes, SeatReport inSync) {
     static ReplicaOnDisk of(int broker, PartitionHost host) {

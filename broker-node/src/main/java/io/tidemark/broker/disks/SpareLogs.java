@@ -11,15 +11,18 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes the logs and folders of a directory that do not count, once the metadata says so (D2). */
+/**
+ * Clears a data directory of the logs that the metadata does not place there, and of the {@link SpareFolder}s that are
+ * not needed any more (D2). {@link DiskKeeper} calls it after each round that had nothing to report.
+ */
 final class SpareLogs {
     private static final Logger LOG = LoggerFactory.getLogger(SpareLogs.class);
 
     private SpareLogs() {}
 
     /**
-     * @param image has judged the directory, and all loops have applied it
-     * @param unassigned how to remove a log that this broker had, and has no longer
+     * @param image contains the broker's report of the directory, and all loops have applied it
+     * @param unassigned how to remove a log that was taken from this broker
      */
     static void sweep(
             LogDirectory directory,

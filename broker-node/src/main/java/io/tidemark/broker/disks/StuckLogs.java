@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Chooses the logs that cannot grow where they are, and could in another directory of the broker (D14): the replicas that wait
- * for room, and the empty logs on a disk without its reserve, whose moves would not narrow the gap that {@link DiskEqualizer}
- * looks at.
+ * Chooses the logs that cannot grow where they are, and could in another directory of the broker (D14): the replicas
+ * that wait for room, and the empty logs on a disk without its reserve, whose moves would not narrow the gap that
+ * {@link DiskEqualizer} looks at.
  */
 final class StuckLogs {
     private StuckLogs() {}
@@ -26,7 +26,7 @@ final class StuckLogs {
     }
 
     /**
-     * Returns the directory that each of them should move to.
+     * Returns the id of the target directory for each stuck log that fits elsewhere.
      *
      * @param balances false to move only the new replicas that have not begun, which nobody has placed by hand
      */

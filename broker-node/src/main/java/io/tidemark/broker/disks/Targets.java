@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds directories with room for logs that are to leave theirs (D13). Lives for one decision. */
+/**
+ * Chooses target directories for logs that must leave theirs, as in a drain. It adds up the planned moves, so that
+ * together they fit (D13). An instance serves one decision.
+ */
 final class Targets {
     private final Map<String, LogDirectory> serving;
     private final DiskChoice choice;

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
 
-/** Recognizes the batches from which a log without its index learns the producers that have not expired (G1.14). */
+/**
+ * Tells {@link Sieve} which batches must keep their headers through compaction. A log that has lost its index rebuilds
+ * the state of its unexpired producers from them (G1.14).
+ */
 final class NeededBatches {
     private final Map<Long, ProducerState> producers = new HashMap<>();
 

@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides for one round which tombstones and markers go (G1.11, G1.32), and counts those that stay. Not thread-safe.
+ * Decides for one round of compaction which tombstones and transaction markers {@link Sieve} removes (G1.11, G1.32). It
+ * counts those that stay, to tell when another round is worthwhile. {@link Settling} explains the terms. Not
+ * thread-safe.
  */
 final class Purge {
     /** Some clients compute a record's time from the horizon in nanoseconds, which hold 292 years. */
@@ -35,10 +37,12 @@ final class Purge {
     private final boolean keepsMarkers;
     private final long producerExpirationMs;
 
-    /** Both are by the time from which a group may go. A segment may be read twice, so it is counted apart. */
+    /** The groups that stay, by the time from which they may go. */
     private final NavigableMap<Long, Group> left = new TreeMap<>();
 
+    /** The same for the current segment, which is counted apart because it may be read twice. */
     private final NavigableMap<Long, Group> leftInSegment = new TreeMap<>();
+    /** The base offset of the current segment; -1 if there is none. */
     private long segment = -1;
     private long purgedTo;
 
@@ -61,7 +65,9 @@ final class Purge {
         segment = base;
     }
 
-    /** True if all replicas are settled above this batch. A coordinator's tombstones of one batch depend on each other. */
+    /**
+     * True if all replicas are settled above this batch. A coordinator's tombstones of one batch depend on each other.
+     */
     boolean covers(BatchHeader batch) {
         return batch.lastOffset() < terms.removableTo();
     }
@@ -72,8 +78,8 @@ final class Purge {
     }
 
     /**
-     * Returns the horizon that the batch has, or gets in this round. A tombstone that was copied with its horizon gets a
-     * later one in the round that removes this log's values: a consumer may have read them a moment ago.
+     * Returns the horizon that the batch has, or gets in this round. A tombstone that was copied with its horizon gets
+     * a later one in the round that removes this log's values: a consumer may have read them a moment ago.
      */
     long horizonMs(BatchHeader batch) {
         long fromNowMs = terms.nowMs() + retentionMs;
@@ -102,7 +108,7 @@ final class Purge {
         add(leftInSegment, removableFromMs(batch), new Group(bytes, batch.lastOffset(), horizonMs(batch)));
     }
 
-    /** G1.14: notes a marker that is the last batch of its producer. It never counts as overdue. */
+    /** Notes a marker that is the last batch of its producer (G1.14). It never counts as overdue. */
     void staysForItsProducer(BatchHeader marker) {
         if (marker.baseOffset() < afterExpiry.offset()) {
             long expiredMs = LongMath.saturatedAdd(terms.nowMs(), producerExpirationMs);

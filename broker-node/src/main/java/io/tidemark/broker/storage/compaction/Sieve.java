@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * Decides which records and batches survive one round. It first sees the batches of the dirty part in {@link #mark}, then
- * those of the whole log in {@link #sweep} (G1.40). Not thread-safe.
+ * Decides which records and batches survive one {@link Round} of compaction. It first collects the keys of the dirty
+ * part in {@link #mark}, then filters the batches of the whole log in {@link #sweep} (G1.40). Not thread-safe.
  */
 final class Sieve {
     private final SealedLog log;
@@ -22,12 +22,15 @@ final class Sieve {
     private final RecordCursor record = new RecordCursor();
     private final BatchBuilder builder = new BatchBuilder();
 
-    /** Null unless the round settles the log. Without it, all tombstones, markers and transactional flags stay. */
+    /**
+     * Null unless the round may remove tombstones, markers and transactional flags, which is called settling the log.
+     */
     private final Purge purge;
 
     /** The survivors of the batch that {@link #judge} saw last, by their places in it. */
     private final BitSet survivors = new BitSet();
 
+    /** Null until {@link #marked}. */
     private NeededBatches needed;
     private AbortedBatches aborted;
     private long survivingBytes;
@@ -105,7 +108,7 @@ final class Sieve {
         needed = new NeededBatches(producers, log::knowsProducer);
     }
 
-    /** G1.13: markers and aborted records are not read, so they replace no other records. */
+    /** Markers and aborted records are not read, so they replace no other records (G1.13). */
     private boolean open(BatchHeader batch, BatchReader reader) throws IOException {
         if (batch.baseOffset() >= end || batch.isControl() || aborted.contains(batch)) {
             return false;
@@ -127,7 +130,7 @@ final class Sieve {
                 && (judge(batch) < batch.count() || losesFlag(batch) || needsHorizon(batch) || isLeftOver(batch));
     }
 
-    /** G1.14: true for an empty batch that has stayed only for its producer, which no longer needs it. */
+    /** True for an empty batch that has stayed only for its producer, which no longer needs it (G1.14). */
     private boolean isLeftOver(BatchHeader batch) {
         return purge != null && batch.count() == 0 && batch.hasProducerId() && mayDissolve(batch);
     }
@@ -297,7 +300,10 @@ final class Sieve {
         return batch.nextOffset() <= end && !needed.contains(batch);
     }
 
-    /** G1.21. */
+    /**
+     * True if the survivors may be merged with those of neighbouring batches. That needs {@code CreateTime}, no
+     * tombstone, and a header that no producer depends on (G1.21).
+     */
     private boolean mayGather(BatchHeader batch, int count) {
         int others = batch.attributes() & ~(RecordCursor.CODEC_BITS | BatchHeader.HORIZON);
         return mayDissolve(batch) && (count == 0 || !tombstoneSurvives && others == 0);

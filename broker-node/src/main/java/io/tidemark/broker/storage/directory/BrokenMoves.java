@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Ends the moves that stopped between their two renames, before a data directory lists its logs (D9). No record was
- * acknowledged since the first rename, so either folder may get the plain name.
+ * Completes or undoes the moves between disks that a crash or a disk failure stopped between their two renames (see
+ * {@link LogTransfer}), before a data directory lists its logs (D9). No record was acknowledged since the first rename,
+ * so either folder may become the log.
  *
  * @param elsewhere the spare folders of the broker's other directories
  * @param alone true if those are in use already. Otherwise they are opened at the same time, and only the target acts

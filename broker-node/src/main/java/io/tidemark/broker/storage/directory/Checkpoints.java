@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The four checkpoint files of a data directory, and the offsets in them. All methods may block. {@link DataDirectory}
- * holds its lock while it calls them.
+ * The four checkpoint files of a data directory, with each log's high watermark, recovery point, log start offset and
+ * first dirty offset. All methods may block. {@link DataDirectory} holds its lock while it calls them.
  */
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
@@ -48,7 +48,7 @@ final class Checkpoints {
         this.firstDirty = firstDirtyFile.read();
     }
 
-    /** R9.25: true if a checkpoint was damaged that would have shown a loss. */
+    /** True if a checkpoint was damaged that would have shown a loss (R9.25). */
     boolean witnessDamaged() {
         return recoveryPointsDamaged() || highWatermarkFile.damage() != null;
     }
@@ -65,7 +65,7 @@ final class Checkpoints {
     }
 
     /**
-     * R9.25: replaces the content of damaged checkpoints by offsets that may be too low but not too high.
+     * Replaces the content of damaged checkpoints by offsets that may be too low but not too high (R9.25).
      * {@link #keepOnly(Set)} writes the files.
      */
     void rebuild(Disk disk, List<DataDirectory.FoundLog> found) throws IOException {

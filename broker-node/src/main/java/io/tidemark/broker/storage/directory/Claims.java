@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides which log has which folder, and when (R7.88). An id and a name each have one log at a time. Every rename goes to
- * or from the log's hidden name, which no other log wants, so two logs never wait for each other. Thread-safe.
+ * Grants the folder names of a {@link LogStore} to logs, whose topics may be deleted, restored and created again under
+ * one name (R7.88). An id and a name each have one log at a time. Every rename goes to or from the log's hidden name,
+ * {@code ~TOPIC_ID-PARTITION}, which no other log wants, so two logs never wait for each other. Thread-safe.
  */
 final class Claims {
     private final Map<LogName, Claim> byName = new HashMap<>();
     private final Map<PartitionId, Claim> byId = new HashMap<>();
+    /** The claims whose folders should be renamed next. */
     private final Set<Claim> due = new LinkedHashSet<>();
     /** The logs whose removal is announced. */
     private final Set<Claim> leaving = new HashSet<>();

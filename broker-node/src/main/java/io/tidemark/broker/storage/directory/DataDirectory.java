@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One data directory: opens, creates and removes its logs, and keeps its {@link PartitionFolders}, its
- * {@link Checkpoints} and its {@link LossEvidence} in step under one lock. All methods may block; they may be called
- * on any thread but an event loop.
+ * {@link Checkpoints} and its {@link LossEvidence} in step under one lock. All methods may block; they may be called on
+ * any thread but an event loop. A run is one use of the directory, from its opening until it is closed or the broker
+ * ends.
  *
  * <p>Start: {@link #open}, {@link #startLoading}, {@link #openLog} for each of {@link #logs}, {@link #allLogsOpened}.
  * Orderly stop: close every log, {@link #checkpointHighWatermarks}, {@link #closeCleanly}.
@@ -54,7 +55,9 @@ public final class DataDirectory implements AutoCloseable {
     private final RecentHighWatermarks recent;
     private final RemovedLogs removed;
     private final Map<LogName, SegmentLog> open = new HashMap<>();
+    /** The mounts of the open logs, through which their folders are renamed or moved. */
     private final Map<LogName, LogMount> movable = new ConcurrentHashMap<>();
+    /** True from {@link #startLoading} on. */
     private boolean loading;
     private volatile boolean closed;
 
@@ -82,7 +85,10 @@ public final class DataDirectory implements AutoCloseable {
         return open(disk, root, index, boot, runId, BrokenMoves.NONE);
     }
 
-    /** The same for one of several directories. One that is opened alone is recovered as after a loss of power (D7). */
+    /**
+     * Opens one of several directories. One that returns while the broker runs is recovered as after a loss of power
+     * (D7).
+     */
     public static DataDirectory open(
             Disk disk, Path root, OffsetIndex index, Boot boot, String runId, BrokenMoves moves) throws IOException {
         if (moves.alone()) {
@@ -98,7 +104,7 @@ public final class DataDirectory implements AutoCloseable {
         return directory;
     }
 
-    /** The same for a file system whose instance is unknown; see {@link Boot#mount}. */
+    /** Opens a directory on a file system whose instance is unknown; see {@link Boot#mount}. */
     public static DataDirectory open(Disk disk, Path root, OffsetIndex index, String mount, String runId)
             throws IOException {
         return open(disk, root, index, new Boot(mount, ""), runId);
@@ -135,10 +141,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * B1: names the run since which this directory knows of every loss, and where it was used since; "" if unknown. The
-     * name of the run stays the same as long as no record acknowledged here can have been lost, except in the logs that
-     * {@link #state} names. A run that finds records missing is recognised by that list, also by all later runs until a
-     * controller has judged the logs: it may end before it can report the loss.
+     * Names the run since which this directory knows of every loss, and where it was used since; "" if unknown (B1).
+     * The name of the run stays the same as long as no record acknowledged here can have been lost, except in the logs
+     * that {@link #state} names. A run that finds records missing is recognised by that list, also by all later runs
+     * until a controller has judged the logs: it may end before it can report the loss.
      *
      * @param synced true if this run acknowledges only synced records (B16)
      */
@@ -147,7 +153,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * B1: true if no log but those that {@link #state} names can have lost records that the last run acknowledged.
+     * True if no log but those that {@link #state} names can have lost records that the last run acknowledged (B1).
      * False if a sync of that run failed, if a damaged checkpoint could hide a loss, or if it was on another boot and
      * acknowledged unsynced records of all logs.
      *
@@ -157,7 +163,7 @@ public final class DataDirectory implements AutoCloseable {
         return losses.nothingLost(synced);
     }
 
-    /** B1: the broker epoch of the last run and the logs that miss records. Complete once all logs are open. */
+    /** The broker epoch of the last run and the logs that miss records (B1). Complete once all logs are open. */
     public synchronized DirectoryState state() {
         return new DirectoryState(cleanBrokerEpoch.orElse(losses.lastRun().brokerEpoch()), losses.doubted());
     }
@@ -184,7 +190,7 @@ public final class DataDirectory implements AutoCloseable {
         return folders.unidentified();
     }
 
-    /** R7.4: deletes the marker of the orderly stop. Call this before the first log is opened. */
+    /** Deletes the marker of the orderly stop (R7.4). Call this before the first log is opened. */
     public synchronized void startLoading() throws IOException {
         // First, because the steps below delete the checkpoint entries that show which logs are missing.
         losses.keepDoubts();
@@ -212,7 +218,9 @@ public final class DataDirectory implements AutoCloseable {
         return openLog(log, settings, true);
     }
 
-    /** @param own false if somebody may have brought the log: the stored log start offset then erases none of it */
+    /**
+     * @param own false if the log may have been copied here by hand: the stored log start offset then erases none of it
+     */
     public OpenedLog openLog(FoundLog log, LogSettings settings, boolean own) throws IOException {
         LogRecovery.Known known;
         synchronized (this) {
@@ -286,20 +294,20 @@ public final class DataDirectory implements AutoCloseable {
         return movable.get(name);
     }
 
-    /** D9: stores the offsets of a log that is about to arrive. */
+    /** Stores the offsets of a log that is about to arrive (D9). */
     synchronized void expect(LogName name, long logStart, long highWatermark, long recoveryPoint, long firstDirty)
             throws IOException {
         checkpoints.expect(name, logStart, highWatermark, recoveryPoint, firstDirty);
     }
 
-    /** D9: takes over an open log whose folder has arrived. */
+    /** Takes over an open log whose folder has arrived (D9). */
     synchronized void adopt(SegmentLog log, LogMount mount) {
         mount.tie(index, guardOf(mount.folder));
         open.put(mount.folder.name(), log);
         movable.put(mount.folder.name(), mount);
     }
 
-    /** D2: removes a log that does not count, and keeps its folder. */
+    /** Removes a log that the metadata places in another directory, and keeps its folder as {@code -old} (D2). */
     synchronized SpareFolder keepAsOld(FoundLog found, SegmentLog log) throws IOException {
         long mark = Math.max(
                 recent.of(found.id()).offset(),
@@ -338,8 +346,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * R7.88: gives open logs free names. The checkpoints and the evidence hold both names until the folders' new ones are
-     * durable. No call that takes one of the names may overlap this. Returns false if the directory is closed.
+     * Gives open logs free names (R7.88). The checkpoints and the evidence hold both names until the folders' new ones
+     * are durable. No call that takes one of the names may overlap this. Returns false if the directory is closed.
      *
      * @param moved runs while both names are still valid
      */
@@ -369,7 +377,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * B16: true if everything acknowledged of that log is synced, and the next run will know it. May be called on any
+     * True if everything acknowledged of that log is synced, and the next run will know it (B16). May be called on any
      * thread, and does not block.
      */
     boolean synced(LogName log) {
@@ -377,7 +385,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * B16: records whether everything acknowledged of that log is synced, durably on return. Pass false before the
+     * Records whether everything acknowledged of that log is synced, durably on return (B16). Pass false before the
      * first unsynced record is acknowledged. Calls at the same time share a write: all change the set before they wait
      * for the lock.
      */
@@ -389,9 +397,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * B1: called when the controllers have judged the logs and know this run under {@code brokerEpoch}, before the
-     * broker can be unfenced. The directory then names this epoch before it acknowledges any record, so an older copy
-     * of it is recognised by its earlier epoch.
+     * Called when the controllers have judged the logs and know this run under {@code brokerEpoch}, before the broker
+     * can be unfenced (B1). The directory then names this epoch before it acknowledges any record, so an older copy of
+     * it is recognised by its earlier epoch.
      */
     public synchronized void judged(long brokerEpoch, boolean synced) throws IOException {
         losses.judged(brokerEpoch, synced);
@@ -406,7 +414,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * R3.15: stores these high watermarks and keeps those of other logs. High watermarks of logs that are not open are
+     * Stores these high watermarks and keeps those of other logs (R3.15). High watermarks of logs that are not open are
      * ignored: such a log may belong to a deleted topic of the same name, or may still be in creation.
      */
     public synchronized void checkpointHighWatermarks(Map<PartitionId, Long> current) throws IOException {
@@ -424,7 +432,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * R3.27: stores the log start offsets of all open logs, then runs {@code stored}. No truncation can lower a stored
+     * Stores the log start offsets of all open logs, then runs {@code stored} (R3.27). No truncation can lower a stored
      * offset before {@code stored} has run.
      */
     public synchronized void checkpointLogStarts(Runnable stored) throws IOException {
@@ -479,9 +487,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * D9: deletes the original of a log that has arrived in another directory. The logs of a drain share the writes of the
-     * files that list them. These follow with the next {@link #checkpointHighWatermarks}, or once a third of the listed logs
-     * has left, so that a whole drain writes about twice their size.
+     * Deletes the original of a log that has arrived in another directory (D9). The logs of a drain share the writes of
+     * the files that list them. These follow with the next {@link #checkpointHighWatermarks}, or once a third of the
+     * listed logs has left, so that a whole drain writes about twice their size.
      */
     void removeMoved(FoundLog original) throws IOException {
         emptyRemoved(removeLog(original));
@@ -514,7 +522,7 @@ public final class DataDirectory implements AutoCloseable {
         synced(name, false);
     }
 
-    /** R7.4: the last step of an orderly stop, after every log was closed and the high watermarks were stored. */
+    /** The last step of an orderly stop, after every log was closed and the high watermarks were stored (R7.4). */
     public synchronized void closeCleanly(long brokerEpoch) throws IOException {
         checkpointRecoveryPoints();
         checkpointLogStarts(() -> {});

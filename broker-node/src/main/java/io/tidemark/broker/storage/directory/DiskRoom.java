@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Says whether the disk with the logs still has its reserve free, {@code log.dir.reserve.bytes} (G2.7). Without it this
- * broker takes no records from clients, so that followers, retention and the operator can still write. May be called on
- * any thread.
+ * Tracks the free space of one data directory against its reserve, {@code log.dir.reserve.bytes} (G2.7). Below the
+ * reserve the directory takes no records from clients, so that followers, retention and the operator can still write.
+ * Copies of replicas and compaction ask here how much they may write. May be called on any thread.
  */
 public final class DiskRoom {
     /** Stands for a reserve of 2 % of the disk, but at most 2 GiB. */
@@ -24,9 +24,9 @@ public final class DiskRoom {
     }
 
     /**
-     * @param space when the disk was last looked at
+     * @param space the last measurement of the disk
      * @param low true if clients' records are refused
-     * @param copied what {@code account} had counted as written before that look
+     * @param copied the bytes that {@code account} had counted as written before that measurement
      */
     private record State(DiskSpace space, long reserveBytes, boolean low, CopyAccounts.Account account, long copied) {}
 
@@ -55,7 +55,10 @@ public final class DiskRoom {
         update(new DiskSpace(total, free), written(state.account));
     }
 
-    /** Blocking. What copies write meanwhile may be missing from the answer, so it keeps counting as used. */
+    /**
+     * Blocking: measures the disk. The result may lack the bytes that copies write meanwhile, so these still count as
+     * used.
+     */
     public void measure(Probe probe) throws IOException {
         long copied = written(state.account);
         update(probe.read(), copied);
@@ -63,7 +66,7 @@ public final class DiskRoom {
 
     private void update(DiskSpace space, long copied) {
         long reserve = configured == AUTOMATIC ? DiskFill.automaticReserve(space.total()) : configured;
-        // A tenth more to end it: clients would fill a few freed bytes at once, and be refused again.
+        // The refusal ends only a tenth above the reserve, because clients would fill a few freed bytes at once.
         long needed = reserve + (state.low ? reserve / 10 : 0);
         CopyAccounts.Account account = accounts.of(space.volume());
         state = new State(
@@ -89,7 +92,10 @@ public final class DiskRoom {
         return account() == other.account();
     }
 
-    /** Returns the bytes that further copies of replicas may write (D13); below 0 if the disk is fuller than they leave it. */
+    /**
+     * Returns the bytes that further copies of replicas may write (D13); below 0 if the disk is fuller than they leave
+     * it.
+     */
     public long roomForCopies() {
         State now = state;
         synchronized (now.account) {
@@ -114,7 +120,10 @@ public final class DiskRoom {
         return written(now.account) != now.copied;
     }
 
-    /** The replicas in this directory that wait for room, with the bytes that they need. Their partitions keep it up to date. */
+    /**
+     * The replicas in this directory that wait for room, with the bytes that they need. Their partitions keep it up to
+     * date.
+     */
     public Map<PartitionId, Long> waiting() {
         return waiting;
     }

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The data directories in which the partitions of a broker may have their logs. Thread-safe. */
+/**
+ * The open data directories of a broker, by directory id. Partitions look up the one that the metadata names for their
+ * log, and reports add up their space. A directory serves until it fails. Thread-safe.
+ */
 public final class LogDirectories {
     private final Map<String, LogDirectory> byId = new ConcurrentHashMap<>();
     private final LogDirectory only;
@@ -18,7 +21,7 @@ public final class LogDirectories {
         open.forEach(this::add);
     }
 
-    /** Null if the broker has several. */
+    /** Returns the broker's only directory; null if {@code log.dirs} has several. */
     public LogDirectory only() {
         return only;
     }
@@ -29,7 +32,7 @@ public final class LogDirectories {
         return directory == null || directory.failed() ? null : directory;
     }
 
-    /** In the order of their paths. */
+    /** Returns the online directories, in the order of their paths. */
     public List<LogDirectory> serving() {
         return only != null
                 ? List.of(only)

@@ -22,8 +22,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 
 /**
- * One data directory as its partitions use it, from its recovery until it fails (D1). A disk that returns gets a new
- * one. Thread-safe.
+ * One data directory as its partitions use it: its {@link LogStore}, its worker threads, and the recovered logs that
+ * wait for their partitions (D1). It lasts from the recovery until the directory fails; a disk that returns gets a new
+ * instance. Thread-safe.
  */
 public final class LogDirectory {
     /**
@@ -34,7 +35,7 @@ public final class LogDirectory {
      */
     public record Workers(Executor blocking, Executor flushes, Executor syncs, Executor readers) {}
 
-    /** @param own false if the last run did not have the log, so that somebody has brought it */
+    /** @param own false if the broker's last run did not have this log, as after a copy by hand */
     public record Recovered(DataDirectory.FoundLog found, OpenedLog opened, boolean own) {}
 
     private final String id;
@@ -50,7 +51,9 @@ public final class LogDirectory {
     private final Set<SpareFolder> deleting = ConcurrentHashMap.newKeySet();
     private volatile DiskReport found;
 
-    /** @param onFailure called once, on any thread, with the log in which the failure showed, or null; must not block */
+    /**
+     * @param onFailure called once, on any thread, with the log in which the failure showed, or null; must not block
+     */
     public LogDirectory(
             String id,
             DataDirectory files,
@@ -193,7 +196,7 @@ public final class LogDirectory {
         logs.spare.remove(folder);
     }
 
-    /** True if nothing here could pass for that log after a crash, so that it may be noted as its target (D9). */
+    /** True if nothing here could be mistaken for that log after a crash, so that a move may have this target (D9). */
     public boolean isFreeFor(PartitionId log) {
         return !logs.claims.has(log)
                 && logs.spare.stream()
@@ -206,7 +209,7 @@ public final class LogDirectory {
         return switches.get() > 0;
     }
 
-    /** Runs work whose failure is that of the directory. */
+    /** Runs work in the background. An I/O error in it fails the directory. */
     void beside(Gate.Action work) {
         workers.blocking().execute(() -> {
             try {

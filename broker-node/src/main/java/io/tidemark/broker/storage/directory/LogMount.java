@@ -6,7 +6,10 @@ import io.tidemark.broker.storage.io.RoutedIndex;
 import io.tidemark.broker.storage.log.SegmentLog;
 import java.io.IOException;
 
-/** Ties an open log to the folder, the index and the checkpoints of its data directory. A move ties it to another (D9). */
+/**
+ * Connects an open log to the folder, the index and the checkpoints of its data directory. The log reaches them only
+ * through this object, so a move to another disk can exchange them while the log stays open (D9).
+ */
 final class LogMount implements SegmentLog.CheckpointGuard {
     final MovableFolder folder;
     private volatile OffsetIndex index;

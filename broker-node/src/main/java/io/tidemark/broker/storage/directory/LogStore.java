@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, renames and removes partition logs, one at a time for each name: the folder of a deleted topic must go before
- * a new topic of the same name gets its own. Work that waits for a name holds no thread meanwhile. Otherwise the
+ * Creates, renames and removes partition logs, one at a time for each name: the folder of a deleted topic must go
+ * before a new topic of the same name gets its own. Work that waits for a name holds no thread meanwhile. Otherwise the
  * waiting work could occupy all threads, and none would be left to remove the old logs.
  *
  * <p>May be called on any thread, except the methods marked "Blocking".
@@ -36,12 +36,13 @@ public final class LogStore {
     final DataDirectory directory;
     private final Path root;
     final Claims claims = new Claims();
+    /** The folders in this directory that hold inactive copies of logs. */
     final List<SpareFolder> spare = new CopyOnWriteArrayList<>();
     /** Renames hold the write lock, and all other work on a folder's name the read lock. */
     private final ReadWriteLock names = new ReentrantReadWriteLock();
     /** True while a thread renames, or is about to. It stays so after a failure. */
     private final AtomicBoolean renaming = new AtomicBoolean();
-    /** After a rename has failed, nobody knows which of two names a folder has until the next start. */
+    /** The failure of a rename, or null. After one, the name of a folder is unknown until the next start. */
     private IOException unsettled;
 
     private final BiConsumer<LogName, IOException> onFailure;
@@ -66,7 +67,7 @@ public final class LogStore {
         return starts;
     }
 
-    /** B16: true if everything acknowledged of that log is synced, and a start after a loss of power will know it. */
+    /** True if everything acknowledged of that log is synced, and a start after a loss of power will know it (B16). */
     public boolean synced(Claim claim) {
         LogName name = claim.held;
         boolean synced = directory.synced(name);

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The work on both disks that moves one open log (D9), in the order of these methods. Methods that throw block.
+ * The file operations that move one open log to another data directory (D9). The partition's {@code LogMove} calls them
+ * in the order of these methods; those that throw IOException block. The suffixes of the two folders tell a start after
+ * a crash how far the move came (plain means no suffix):
  *
  * <pre>
  *                 source     target     a start finds the log in
@@ -33,10 +35,13 @@ public final class LogTransfer {
     /** The offsets in the target's checkpoints. */
     private record Expected(long highWatermark, long recoveryPoint, long firstDirty) {}
 
+    /** Null until the first {@link #complete}, which fixes these offsets. */
     private Expected expected;
     private SpareFolder.Committed committed;
+    /** The renamed original; null until {@link #leave} has succeeded. */
     private SpareFolder moved;
     private LogMount mount;
+    /** True once the copy has the partition's usual folder name. */
     private boolean plain;
 
     /** @param move differs from that of every other attempt; letters and digits */
@@ -72,8 +77,8 @@ public final class LogTransfer {
     }
 
     /**
-     * Returns a step that makes the copy complete and durable, with its checkpoints. The first one runs beside appends, so
-     * that little is left for the one in the pause.
+     * Returns a step that makes the copy complete and durable, with its checkpoints. The first one runs beside appends,
+     * so that little is left for the one in the pause.
      */
     public Gate.Action complete(long highWatermark) {
         Gate.Action rest = copy.rest();
@@ -108,7 +113,10 @@ public final class LogTransfer {
         });
     }
 
-    /** From here on each directory must get its last call: {@link #arrived}, or {@link #strandSource} and {@link #strandTarget}. */
+    /**
+     * From here on each directory must get its last call: {@link #arrived}, or {@link #strandSource} and
+     * {@link #strandTarget}.
+     */
     public void commit() {
         source.switches.incrementAndGet();
         target.switches.incrementAndGet();
@@ -152,7 +160,7 @@ public final class LogTransfer {
         });
     }
 
-    /** The target has failed after {@link #leave}: the original waits for it. */
+    /** Keeps the original as a spare folder, because the target has failed after {@link #leave}. */
     public void strandSource() {
         source.beside(() -> {
             source.logs().spare.add(moved);
@@ -162,7 +170,7 @@ public final class LogTransfer {
         });
     }
 
-    /** The source has failed, and with it the partition: the copy waits for it. */
+    /** Keeps the copy as a spare folder, because the source has failed, and with it the partition. */
     public void strandTarget() {
         target.beside(() -> {
             copy.close();

@@ -15,9 +15,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Knows which logs of a data directory may have lost acknowledged records (B1), and stores that for the next run as a
- * {@link RunEvidence}. {@link DataDirectory} describes the methods of the same names, and holds its lock while it calls
- * those that use the doubted logs or write the file.
+ * Tracks the doubted logs of a data directory: those that may have lost acknowledged records, which the controllers
+ * must know before an election (B1). It stores them for the broker's next run as a {@link RunEvidence}.
+ * {@link DataDirectory} describes the methods of the same names, and holds its lock while it calls those that use the
+ * doubted logs or write the file.
  */
 final class LossEvidence {
     private final Disk disk;
@@ -27,13 +28,13 @@ final class LossEvidence {
     private final boolean newCache;
     private final RunEvidence lastRun;
 
-    /** R9.25: true if a checkpoint was damaged that would have shown a loss. Then no log counts as intact. */
+    /** True if a checkpoint was damaged that would have shown a loss (R9.25). Then no log counts as intact. */
     private final boolean witnessDamaged;
 
     private final String runId;
     /** Logs that miss records which they had, as found by this run or an earlier one. Cleared by {@link #judged}. */
     private final Set<LogName> doubted;
-    /** B16: the logs of which everything acknowledged is synced. {@link #present} has those that are stored. */
+    /** The logs of which everything acknowledged is synced (B16). {@link #present} has those that are stored. */
     private final Set<LogName> syncedLogs = ConcurrentHashMap.newKeySet();
     /** The evidence that is stored for the next run; null until {@link #allLogsOpened}. */
     private volatile RunEvidence present;

@@ -10,9 +10,9 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * The disk as one open log sees it. The log keeps the path that its folder had at first, and this class leads each call to
- * where the folder is now. So a rename stops neither appends nor compaction: open files stay open, and no call that takes a
- * path overlaps it. Thread-safe.
+ * A {@link Disk} for one open log, whose folder may be renamed or moved. The log keeps using its first path, and this
+ * class redirects each call to the present one. So a rename stops neither appends nor compaction: open files stay open,
+ * and no call that takes a path overlaps it. Thread-safe.
  */
 final class MovableFolder implements Disk {
     private interface Query<T, E extends Exception> {
@@ -21,6 +21,7 @@ final class MovableFolder implements Disk {
 
     private Disk disk;
     private final Path first;
+    /** A rename holds the write lock, and every call with a path the read lock. */
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private Path present;
     private volatile LogName name;
@@ -36,7 +37,7 @@ final class MovableFolder implements Disk {
         return name;
     }
 
-    /** Durable after the next sync of the data directory. */
+    /** Renames the folder. The name is durable after the next sync of the data directory. */
     void moveTo(LogName other) throws IOException {
         LogFileNames.keepTopic(this, first, other);
         lock.writeLock().lock();
@@ -50,7 +51,7 @@ final class MovableFolder implements Disk {
         }
     }
 
-    /** D9: runs {@code rename} while no call takes a path, and leads all later calls to that folder. */
+    /** Runs {@code rename} while no call takes a path, and leads all later calls to that folder (D9). */
     void relocate(Disk other, Path folder, LogName called, Gate.Action rename) throws IOException {
         lock.writeLock().lock();
         try {

@@ -11,10 +11,13 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** Tracks which bytes of each open segment may be unsynced, and passes its syncs through {@link SyncNotes}. */
+/**
+ * A disk that records each sync of a segment in {@link SyncNotes}, so that the next start can detect a failed one. For
+ * that it tracks which bytes of each open segment may be unsynced.
+ */
 final class NotingDisk extends ForwardingDisk {
     private final SyncNotes notes;
-    /** Where the folder of open segments is now. An entry goes with the last of them. */
+    /** The present path of each folder with open segments. An entry is dropped with the last of them. */
     private final Map<Path, AtomicReference<Path>> folders =
             new MapMaker().weakValues().makeMap();
 

@@ -84,7 +84,9 @@ final class PartitionFolders {
         return missing;
     }
 
-    /** A folder from a backup can stand beside the renamed one of its partition. Returns all but the likeliest original. */
+    /**
+     * A folder from a backup can stand beside the renamed one of its partition. Returns all but the likeliest original.
+     */
     private List<FoundLog> copies(Set<LogName> expected) {
         Set<PartitionId> seen = new HashSet<>();
         return found.stream()

@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@value #FILE}: high watermarks that are fresher than those of the checkpoint, because they are never synced.
- * They only decide which records a follower sets aside (B27). So a file that is old, damaged or missing exposes no
- * record, and truncations need not lower it.
+ * The file {@value #FILE}: high watermarks that are fresher than those of the checkpoint, because they are never
+ * synced. They only decide which records a follower sets aside (B27). So a file that is old, damaged or missing exposes
+ * no record, and truncations need not lower it.
  *
  * <p>The file has a checksum of the rest, the number of entries, and for each a topic id, a partition and an offset.
  */

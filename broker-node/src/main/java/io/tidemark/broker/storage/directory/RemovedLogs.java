@@ -11,9 +11,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The removed logs that the checkpoints, the evidence and the index still list. Each of these files lists all logs, so
- * removals share their writes. Until then the renamed folder of a log stays, because it tells a start that the log is not
- * lost. All methods may block; {@link DataDirectory} holds its lock while it calls them.
+ * Collects the removed logs that the checkpoints, the {@link LossEvidence} and the index still list. Each of these
+ * lists all logs, so many removals share one write. Until then the renamed folder of a log stays, because it tells a
+ * start that the log is not lost. All methods may block; {@link DataDirectory} holds its lock while it calls them.
  */
 final class RemovedLogs {
     private final PartitionFolders folders;

@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The file {@value #FILE}: the logs for which the checkpoints hold two names. Without it, a start after a crash would take
- * the name that has no folder for a lost log. All methods may block.
+ * The file {@value #FILE}: the old and new names of the logs that {@link DataDirectory} is renaming. The checkpoints
+ * hold both meanwhile, so without it a start after a crash would take the name that has no folder for a lost log. All
+ * methods may block.
  */
 record RenameNote(Disk disk, Path root) {
     static final String FILE = "renaming.logs";
@@ -42,7 +43,7 @@ record RenameNote(Disk disk, Path root) {
         return second;
     }
 
-    /** Durably, before a new log takes one of the names: the note would hide its loss. */
+    /** Deletes the note durably. Call this before a new log takes one of the names: the note would hide its loss. */
     void delete() throws IOException {
         if (disk.exists(root.resolve(FILE))) {
             disk.delete(root.resolve(FILE));

@@ -1,9 +1,13 @@
 package io.tidemark.broker.storage.directory;
 
-/** Holds the room that one copy of a replica still needs on a disk, so that no other copy plans with it (D13). Not thread-safe. */
+/**
+ * Sets aside the disk space that one copy of a replica still needs, so that no other copy plans with it (D13). A
+ * follower that catches up holds one, and so does a move between disks. Not thread-safe.
+ */
 public final class RoomPromise {
     private final DiskRoom room;
     private final CopyAccounts.Account account;
+    /** The bytes that are promised and not written yet. */
     private long bytes;
 
     public RoomPromise(DiskRoom room) {
@@ -21,7 +25,7 @@ public final class RoomPromise {
         return hold(needed, bytes > 0 ? room.marginBytes() / 2 : 0);
     }
 
-    /** The same, but these bytes may take half of the reserve. */
+    /** Like {@link #hold(long)}, but these bytes may take half of the reserve. */
     public boolean holdIntoReserve(long needed) {
         return hold(needed, room.marginBytes() + room.reserveBytes() / 2);
     }

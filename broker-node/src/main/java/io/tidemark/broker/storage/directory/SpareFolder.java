@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A folder with a copy of a log that does not count (D2, D9). Its name has all that a start must know of it:
- * {@code TOPIC-PARTITION.TOPIC_ID.MOVE.START.END.EPOCH-KIND}.
+ * A folder with a copy of a log that no replica uses: one side of a move between disks, or an outdated copy (D2, D9).
+ * Its name has all that a start must know of it: {@code TOPIC-PARTITION.TOPIC_ID.MOVE.START.END.EPOCH-KIND}.
  *
  * @param move the same for the two folders of one attempt to move a log
  * @param topic the name under which a future log is to arrive; "" for the others, and before it is stored
@@ -29,8 +29,9 @@ public record SpareFolder(Kind kind, Path path, PartitionId id, String move, Com
     public enum Kind {
         /** The copy that a move makes. It is complete if its original is {@link #MOVED}. */
         FUTURE,
+        /** The original of a move, renamed once its copy was complete and durable. */
         MOVED,
-        /** It was found in another directory than the metadata names. */
+        /** A log that was found in another directory than the metadata names. */
         OLD
     }
 
@@ -63,7 +64,9 @@ public record SpareFolder(Kind kind, Path path, PartitionId id, String move, Com
                 kind == Kind.FUTURE ? name.topic() : "");
     }
 
-    /** Blocking: returns those of a data directory. Their names are durable afterwards, so other disks may rely on them. */
+    /**
+     * Blocking: lists the spare folders of a data directory, and makes their names durable: other disks rely on them.
+     */
     public static List<SpareFolder> list(Disk disk, Path root) throws IOException {
         List<SpareFolder> found = among(disk, root, disk.list(root));
         if (!found.isEmpty()) {
@@ -72,7 +75,7 @@ public record SpareFolder(Kind kind, Path path, PartitionId id, String move, Com
         return found;
     }
 
-    /** Blocking: returns those among these entries of a data directory. Only reads. */
+    /** Blocking: returns the spare folders among these entries of a data directory. Only reads. */
     public static List<SpareFolder> among(Disk disk, Path root, List<String> names) throws IOException {
         List<SpareFolder> found = new ArrayList<>();
         for (String name : new TreeSet<>(names)) {

@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
 /**
  * The file {@value #FILE}: lets the next run find a failed sync that this run had no time or no disk to record (B1).
  *
- * <p>The kernel reports a failed sync once, to a process that may be dying. So each sync of a segment is noted before it
- * begins, and the note is erased when it has succeeded. A note that is left belongs to a sync that has failed, or that
- * a kill has overtaken. The next run tells the two apart by reading the noted bytes from the device.
+ * <p>The kernel reports a failed sync once, to a process that may be dying. So each sync of a segment is noted before
+ * it begins, and the note is erased when it has succeeded. A note that is left belongs to a sync that has failed, or
+ * that a kill has overtaken. The next run tells the two apart by reading the noted bytes from the device.
  *
- * <p>The file is never synced: notes matter only on the boot that wrote them. It has slots of {@value #SLOT_BYTES} bytes.
- * A note is a line with a hash of the boot, the first and the last position, and the path of the segment.
+ * <p>The file is never synced: notes matter only on the boot that wrote them. It has slots of {@value #SLOT_BYTES}
+ * bytes. A note is a line with a hash of the boot, the first and the last position, and the path of the segment.
  */
 public final class SyncNotes implements AutoCloseable {
     static final String FILE = "syncs-in-progress";
@@ -40,6 +40,7 @@ public final class SyncNotes implements AutoCloseable {
     private final Path root;
     private final Path path;
     private final Boot mounted;
+    /** The slots that hold a note. Guarded by this. */
     private final BitSet taken = new BitSet();
 
     /** The hash in the notes of this run, set by {@link #watch}. */
@@ -61,9 +62,9 @@ public final class SyncNotes implements AutoCloseable {
     }
 
     /**
-     * Blocking: checks the notes of the last run, and returns a view of {@code data} whose syncs are noted. If a sync has
-     * failed, this does what that run should have done: see {@link DataDirectory#distrustThisBoot}. Call this before the
-     * directory is opened.
+     * Blocking: checks the notes of the last run, and returns a view of {@code data} whose syncs are noted. If a sync
+     * has failed, this does what that run should have done: see {@link DataDirectory#distrustThisBoot}. Call this
+     * before the directory is opened.
      */
     public Disk watch(Disk data) throws IOException {
         return watch(data, data);
@@ -98,7 +99,9 @@ public final class SyncNotes implements AutoCloseable {
         return new NotingDisk(data, this);
     }
 
-    /** True if the device has whole batches from {@code from} up to at least {@code to}, or if the segment was deleted. */
+    /**
+     * True if the device has whole batches from {@code from} up to at least {@code to}, or if the segment was deleted.
+     */
     private static boolean isOnDevice(Disk data, Path segment, long from, long to) throws IOException {
         try (Disk.File file = data.openPastCache(segment)) {
             if (file.size() < to) {
@@ -117,7 +120,10 @@ public final class SyncNotes implements AutoCloseable {
         }
     }
 
-    /** Blocking: syncs a segment, whose bytes below the batch at {@code from} are synced already. Any thread may call this. */
+    /**
+     * Blocking: syncs a segment, whose bytes below the batch at {@code from} are synced already. Any thread may call
+     * this.
+     */
     void sync(Supplier<Path> segment, Disk.File file, long from) throws IOException {
         String note = boot + " " + from + " " + file.size() + " " + root.relativize(segment.get());
         int slot = take();

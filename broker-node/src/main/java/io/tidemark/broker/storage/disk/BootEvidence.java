@@ -13,10 +13,10 @@ import java.util.Optional;
  * Computes a value that changes whenever written but unsynced data may have been lost (B1): the id of the kernel's
  * boot, and the device, mount id and instance of the file system that holds a directory.
  *
- * <p>A volume that is mounted again often gets the same device and mount id. But the kernel creates a directory in sysfs
- * for each instance of a file system, which lives as long as the cache of its files, and does not reuse the inode numbers
- * of sysfs. So the inode number of that directory names the instance. It is the same in all mount
- * namespaces, whereas each start of a container or of a systemd unit gives the volume another mount id.
+ * <p>A volume that is mounted again often gets the same device and mount id. But the kernel creates a directory in
+ * sysfs for each instance of a file system, which lives as long as the cache of its files, and does not reuse the inode
+ * numbers of sysfs. So the inode number of that directory names the instance. It is the same in all mount namespaces,
+ * whereas each start of a container or of a systemd unit gives the volume another mount id.
  */
 public final class BootEvidence {
     private static final String BOOT_ID = "proc/sys/kernel/random/boot_id";

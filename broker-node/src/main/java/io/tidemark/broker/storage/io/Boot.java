@@ -1,7 +1,8 @@
 package io.tidemark.broker.storage.io;
 
 /**
- * Names the page cache that holds the unsynced data of a directory (B1).
+ * Identifies the page cache that holds the unsynced data of a directory. A start compares it with that of the broker's
+ * last run, to learn if such data has survived (B1).
  *
  * @param mount the boot id of the kernel, the device, the mount id and the mount point, with blanks between them; empty
  *     if unknown. The last two differ between mount namespaces, which share one cache
@@ -24,7 +25,9 @@ public record Boot(String mount, String instance) {
         return instance.equals(earlier.instance) && same(KERNEL, earlier) && same(DEVICE, earlier);
     }
 
-    /** True if the cache of {@code earlier} is gone for certain. If this is unknown, {@link #continues} is false too. */
+    /**
+     * True if the cache of {@code earlier} is gone for certain. If this is unknown, {@link #continues} is false too.
+     */
     public boolean replaces(Boot earlier) {
         if (mount.isEmpty() || earlier.mount.isEmpty()) {
             return false;

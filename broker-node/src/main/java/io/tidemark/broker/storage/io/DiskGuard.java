@@ -7,20 +7,24 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Knows the calls that are in progress on one disk: it finds one that hangs (D5), and lets none begin once the disk has
- * failed, so that no late write meets the recovered logs (D7). A call takes no lock and reads no clock. Thread-safe.
+ * Tracks the calls that are in progress on one of a broker's several disks. It finds one that hangs (D5), and lets none
+ * begin once the disk has failed, so that no late write meets the recovered logs (D7). A call takes no lock and reads
+ * no clock. Thread-safe.
  */
 public final class DiskGuard implements Gate {
     /** The calls of one thread. */
     static final class Caller {
         private final Thread thread = Thread.currentThread();
-        /** Odd during a call. */
+        /** Rises whenever a call begins or ends, and is odd during a call. */
         private volatile long count;
         /** True during a call whose time grows with the size of a log. */
         private volatile boolean lengthy;
 
+        /** The number of nested calls in progress. */
         private int depth;
+        /** The {@link #count} at the last check by {@link DiskGuard#stuckFor}. */
         private long seen;
+        /** The number of checks in a row that have found the thread in the same call. */
         private int looks;
 
         void leave() {
@@ -73,8 +77,8 @@ public final class DiskGuard implements Gate {
     }
 
     /**
-     * Returns the threads whose call has lasted that many calls of this method. It counts these and not the time, so that a
-     * suspended process blames no disk.
+     * Returns the threads whose call has lasted that many calls of this method. It counts these and not the time, so
+     * that a suspended process blames no disk.
      */
     public synchronized List<Thread> stuckFor(long looks) {
         callers.removeIf(caller -> !caller.thread.isAlive());

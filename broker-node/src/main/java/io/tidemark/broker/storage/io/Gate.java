@@ -2,7 +2,10 @@ package io.tidemark.broker.storage.io;
 
 import java.io.IOException;
 
-/** Lets calls of a disk pass, or refuses them. */
+/**
+ * Wraps blocking disk operations, so that they can be watched and refused. {@link DiskGuard} does both; {@link #OPEN}
+ * just runs them.
+ */
 public interface Gate {
     Gate OPEN = Query::get;
 

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Leads all calls through a {@link DiskGuard}, and knows the open files, so that a failed disk can be unmounted. */
+/**
+ * A disk whose operations pass through a {@link DiskGuard}, which detects hangs and refuses them after a failure. It
+ * also tracks the open files, so that they can be closed and a failed disk can be unmounted.
+ */
 public final class GuardedDisk extends ForwardingDisk {
     private final DiskGuard guard;
     private final Set<Disk.File> open = ConcurrentHashMap.newKeySet();

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Leads each call through a gate, to the index that is current at that moment. */
+/**
+ * An offset index that forwards calls through a {@link Gate} to the index that is current at that moment. It lets a
+ * {@link DiskGuard} watch the index, and lets an open log change its index when it moves to another disk.
+ */
 public record RoutedIndex(Gate gate, Supplier<OffsetIndex> current) implements OffsetIndex {
     @Override
     public void put(PartitionId log, long segmentBase, List<IndexEntry> entries) throws IOException {

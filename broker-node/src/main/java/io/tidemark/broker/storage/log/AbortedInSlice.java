@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Tells which batches of one read belong to its aborted transactions. */
+/**
+ * Recognizes the batches of aborted transactions in one read of a log. A consumer does that itself; share groups and
+ * the measurement of lag need it in the broker.
+ */
 public final class AbortedInSlice {
     private final Map<Long, List<AbortedTransaction>> byProducer;
 

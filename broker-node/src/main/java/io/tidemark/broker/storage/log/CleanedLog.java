@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Knows how far a log is compacted, and takes in the results of rounds, repairs and the scrubber. Called on the
+ * The compaction state of one log. It tracks how far the log is compacted, and applies the results of the cleaner's
+ * rounds, of repairs and of the scrubber. {@link Settlement} explains the settled and purged offsets. Called on the
  * partition loop only, except for methods marked "Blocking" and those that any thread may call.
  */
 public final class CleanedLog {
@@ -27,9 +28,10 @@ public final class CleanedLog {
     /** The offset of the last batch that a round could not unpack; -1 if none is known. */
     private long unreadable = -1;
 
-    /** The log end offset at the last look of the cleaner, and the wall clock when it first had that. */
+    /** The log end offset at the cleaner's last check; -1 before the first. */
     private long quietAt = -1;
 
+    /** The wall clock when the cleaner first saw that offset. */
     private long quietSinceMs;
 
     CleanedLog(
@@ -59,8 +61,8 @@ public final class CleanedLog {
     }
 
     /**
-     * The log is complete if it ends at or above this offset (G1.37), below which all records were committed. 0 if nothing
-     * was compacted. Any thread may call this.
+     * The log is complete if it ends at or above this offset (G1.37), below which all records were committed. 0 if
+     * nothing was compacted. Any thread may call this.
      */
     public long completeFrom() {
         return completeness.completeFrom();
@@ -79,7 +81,7 @@ public final class CleanedLog {
         if (offset > end) {
             completeness.copies(end, offset);
         } else {
-            // G1.34: the log may lack the later record for which a round would remove a settled value.
+            // The log may lack the later record for which a round would remove a settled value (G1.34).
             settled.cutAt(Math.min(end, settlement().purgedTo()));
             completeness.reset(end);
         }
@@ -120,14 +122,17 @@ public final class CleanedLog {
                 nowMs, now.settledTo(), now.removableTo(bound), settled.removables(), nowMs - quietSinceMs, obstacle));
     }
 
-    /** True while the log is not synced up to the settled offset that it has taken over: no {@link #swap} may purge it. */
+    /**
+     * True while the log is not synced up to the settled offset that it has taken over: no {@link #swap} may purge it.
+     */
     public boolean copyAwaitsSync() {
         return settlement().settledTo() > flushes.recoveryPoint();
     }
 
     /**
-     * Returns the task that puts a finished segment in the place of its originals. Returns nothing if the log was cut or moved
-     * since the round began (G1.55), if one of the originals has left it, or if a deleted record could return (G3.5).
+     * Returns the task that puts a finished segment in the place of its originals. Returns nothing if the log was cut
+     * or moved since the round began (G1.55), if one of the originals has left it, or if a deleted record could return
+     * (G3.5).
      *
      * @param cleanedTo the records that replace the removed ones are below this offset, and so are their markers
      */
@@ -147,7 +152,7 @@ public final class CleanedLog {
     }
 
     /**
-     * Takes back a swap that has succeeded.
+     * Applies a swap that has succeeded to the list of segments.
      *
      * @param beside closes the originals: that frees their blocks, which takes long for a large file
      */
@@ -155,7 +160,7 @@ public final class CleanedLog {
         segments.replace(swap.replacement.originals, swap.replacement.summary(), swap.replacement.gaps, beside);
     }
 
-    /** G1.54: called when all swaps of a round are completed. Returns true if {@link #settle} must follow. */
+    /** Called when all swaps of a round are completed (G1.54). Returns true if {@link #settle} must follow. */
     public boolean roundEnded(SealedLog began, RoundResult result) {
         if (began.generation != reader.generation() || began.repairs != repairs) {
             return false;
@@ -165,7 +170,7 @@ public final class CleanedLog {
         return result.left() != null;
     }
 
-    /** G1.31: stores the result of a round. Run it like a swap, on a thread that may block. */
+    /** Stores the result of a round (G1.31). Run it like a swap, on a thread that may block. */
     public void settle(RoundResult result) throws IOException {
         if (result.settled()) {
             completeness.cleans(result.end());
@@ -179,7 +184,7 @@ public final class CleanedLog {
         unreadable = unreadable < end ? unreadable : -1;
     }
 
-    /** G3.5: called after a repair from {@code offset} on, whose source may have kept records that are superseded. */
+    /** Called after a repair from {@code offset} on, whose source may have kept records that are superseded (G3.5). */
     public void dirtyFrom(long offset) {
         repairs++;
         firstDirty = Math.min(firstDirty, offset);

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the page cache and the device agree about the unsynced end of a log, before recovery reads it (B28).
  *
- * <p>Linux keeps the pages of a failed write in the cache and marks them clean. They read well, and no later sync writes
- * them. The last run may not have learned of the failure, so this check relies on no note of it. It compares the cache
- * with the device, writes what differs again, and has the log cut where that does not help. All methods block.
+ * <p>Linux keeps the pages of a failed write in the cache and marks them clean. They read well, and no later sync
+ * writes them. The last run may not have learned of the failure, so this check relies on no note of it. It compares the
+ * cache with the device, writes what differs again, and has the log cut where that does not help. All methods block.
  */
 final class DeviceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceCheck.class);
@@ -185,8 +185,8 @@ final class DeviceCheck {
     }
 
     /**
-     * True if a batch is damaged by a failed write whose pages have left the cache. Other damage is no reason to cut the
-     * log: it costs only its batch, and is repaired from another replica.
+     * True if a batch is damaged by a failed write whose pages have left the cache. Other damage is no reason to cut
+     * the log: it costs only its batch, and is repaired from another replica.
      */
     private boolean hasHole() throws IOException {
         BatchScanner scanner = segment.scanner(from, BatchScanner.BULK, 0);

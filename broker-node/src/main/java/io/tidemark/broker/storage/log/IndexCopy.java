@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Copies what the index has of one log to the index of another data directory. All methods block. */
+/**
+ * Copies the index entries, segment summaries, producer snapshots and aborted transactions of one log to the index of
+ * another data directory, for {@link LogCopy}. All methods block.
+ */
 final class IndexCopy {
     private static final int PAGE = 10_000;
 
@@ -16,6 +19,7 @@ final class IndexCopy {
     private final OffsetIndex source;
     private final OffsetIndex target;
     private final SourceReads reads;
+    /** The aborted transactions whose markers are below this offset have been copied. */
     private long abortedTo;
 
     IndexCopy(PartitionId id, OffsetIndex source, OffsetIndex target, SourceReads reads) {

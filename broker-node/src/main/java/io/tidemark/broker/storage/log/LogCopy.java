@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Copies a log that is in use to another disk, and checks every batch (D9). The partition loop takes one step at a time
- * while the partition is not paused, and another thread runs it.
+ * Copies a log that is in use to another disk, and checks every batch (D9). The partition loop prepares one step at a
+ * time, while no other thread changes the log, and a worker thread runs it.
  */
 public final class LogCopy {
     /** A sync of much more would delay the other logs of the target. */
@@ -35,10 +35,12 @@ public final class LogCopy {
     private final IndexCopy index;
     private final Disk disk;
     private final Path folder;
+    /** The {@link #version} of the log when the copy began. */
     private final List<Object> began;
     /** The base offsets of the files of the copy; the last one is that of {@link #out} while that is open. */
     private final Deque<Long> bases = new ArrayDeque<>();
 
+    /** The content of the log's checkpoint files as last copied, by file name. */
     private final Map<String, byte[]> smallFiles = new TreeMap<>();
 
     private Disk.File out;
@@ -46,7 +48,9 @@ public final class LogCopy {
     private long base;
 
     private int position;
+    /** The position up to which {@link #out} is synced. */
     private int syncedTo;
+    /** True if the folder of the copy needs a sync. */
     private boolean namesChanged;
     private volatile long offset;
     private volatile long bytes;
@@ -95,8 +99,8 @@ public final class LogCopy {
     }
 
     /**
-     * Makes the running step fail at a read of the original. Returns true if it is in such a read: then it touches the copy
-     * no more, and nobody needs to wait for it.
+     * Makes the running step fail at a read of the original. Returns true if it is in such a read: then it touches the
+     * copy no more, and nobody needs to wait for it.
      */
     public boolean giveUp() {
         return reads.giveUp();

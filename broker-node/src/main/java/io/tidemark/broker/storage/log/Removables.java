@@ -1,10 +1,11 @@
 package io.tidemark.broker.storage.log;
 
 /**
- * The tombstones and markers that the last round has left in a log.
+ * Sums up the tombstones and transaction markers that the last round of compaction has left in a log. The cleaner
+ * decides from it when another round is due.
  *
- * @param offset the last one of the batch whose turn comes first; Long.MAX_VALUE if there is none
- * @param horizonMs of that batch (G1.11), wall clock
+ * @param offset the last offset of the batch that may be removed first; Long.MAX_VALUE if there is none
+ * @param horizonMs the delete horizon of that batch, wall clock (G1.11)
  * @param dueMs wall clock from which a round for their removal is worth its work (G1.3)
  */
 public record Removables(long bytes, long offset, long horizonMs, long dueMs) {

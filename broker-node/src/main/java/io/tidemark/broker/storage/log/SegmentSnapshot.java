@@ -11,8 +11,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Opens the segments of a log that another process may be changing. Compaction and retention replace and delete files,
- * but a file that is open keeps its content.
+ * Opens a consistent set of a log's segments, for tools that read it while its broker may be running. Compaction and
+ * retention replace and delete files, but a file that is open keeps its content.
  */
 final class SegmentSnapshot {
     private static final int TRIES_PER_SECOND = 20;

@@ -14,9 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the records that a follower must truncate although they may be committed (B27), and lists them until an operator
- * removes them. Each range is a directory {@code set-aside/TOPIC/PARTITION.TOPIC_ID.FROM-TO.EPOCH} of segment files, where
- * the epoch is that of the last record. Equal names mean equal records (I9). All methods block.
+ * Keeps the records that a follower must truncate although they may be committed (B27), and lists them until an
+ * operator removes them. Each range is a directory {@code set-aside/TOPIC/PARTITION.TOPIC_ID.FROM-TO.EPOCH} of segment
+ * files, where the epoch is that of the last record. Equal names mean equal records (I9). All methods block.
  */
 public record SetAsideRecords(Disk disk, Path root) {
     static final String DIRECTORY = "set-aside";
@@ -28,8 +28,8 @@ public record SetAsideRecords(Disk disk, Path root) {
     public record Range(LogName log, OffsetRange offsets, Path directory) {}
 
     /**
-     * Keeps the batches from the one that contains {@code offset} on, durably, and returns their range. The log does not
-     * change. Only the segment in which the range begins is copied; later ones get a second name.
+     * Keeps the batches from the one that contains {@code offset} on, durably, and returns their range. The log does
+     * not change. Only the segment in which the range begins is copied; later ones get a second name.
      */
     public Range keep(LogName name, SegmentLog log, OffsetIndex index, long offset) throws IOException {
         long end = log.logEndOffset();

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link Settlement} of a log and its {@link Removables} in the file {@value #FILE}, which only settled logs
- * have. Any thread may read them. One thread at a time changes them; that blocks, and is durable on return.
+ * The file {@value #FILE} of a compacted log. It stores how far tombstones and markers are unneeded or removed
+ * ({@link Settlement}), and which are left ({@link Removables}). Any thread may read the values. One thread at a time
+ * changes them; that blocks, and is durable on return.
  */
 final class SettlementFile {
     static final String FILE = "settled-checkpoint";

@@ -1,7 +1,9 @@
 package io.tidemark.broker.storage.log;
 
 /**
- * The terms on which a round settles a log and removes its tombstones and markers (G1.30).
+ * The conditions under which a round of compaction may remove tombstones and transaction markers (G1.30). A log is
+ * settled as far as it has one record of each key at most, and none with the transactional flag. A tombstone is removed
+ * only below the bound, up to which all replicas are settled, and after its delete horizon.
  *
  * @param nowMs wall clock, by which horizons are set and judged
  * @param removableTo no tombstone or marker at or above this offset goes (G1.32)
@@ -11,7 +13,7 @@ package io.tidemark.broker.storage.log;
  */
 public record Settling(
         long nowMs, long settledTo, long removableTo, Removables removables, long quietMs, long obstacle) {
-    /** G1.3: true if a round that ends at {@code end} would remove enough, or something that has waited for long. */
+    /** True if a round that ends at {@code end} would remove enough, or something that has waited for long (G1.3). */
     public boolean removalDue(long end) {
         return removables.offset() < Math.min(removableTo, end) && nowMs >= removables.dueMs();
     }
@@ -22,7 +24,7 @@ public record Settling(
         return new Settling(nowMs, settled, removableTo, round.left(), quietMs, Math.max(obstacle, round.unreadable()));
     }
 
-    /** G1.35: true if the bound keeps a tombstone or marker whose horizon has passed. */
+    /** True if the bound keeps a tombstone or marker whose horizon has passed (G1.35). */
     public boolean heldBack() {
         return removables.offset() >= removableTo && nowMs >= removables.horizonMs();
     }

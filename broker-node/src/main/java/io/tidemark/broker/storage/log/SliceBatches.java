@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Walks over the batches of a slice and verifies them, for a reader that uses only some. The walk borrows a buffer of its
- * thread, so it must end before that thread reads from a log again.
+ * Walks over the batches of a slice and verifies them, for a reader that uses only some. The walk borrows a buffer of
+ * its thread, so it must end before that thread reads from a log again.
  */
 public final class SliceBatches {
     /** A batch and its position in the file. */

@@ -4,7 +4,10 @@ import io.tidemark.broker.storage.io.Gate;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Runs the reads of a copy in the original log, one at a time. Another thread can give them up, because one may hang. */
+/**
+ * Runs the reads of a {@link LogCopy} in the original log, one at a time, and reports their failures as
+ * {@link CopySourceException}. Another thread can cancel them, because a read may hang in a failing disk.
+ */
 final class SourceReads {
     private enum State {
         IDLE,
