@@ -4,7 +4,9 @@ import io.tidemark.broker.api.admin.AdminApis;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.config.BrokerConfig;
 
-/** Serves the APIs that describe the cluster and change it. */
+/**
+ * The {@link Part} of a broker that registers the handlers of the admin APIs, which describe and change the cluster.
+ */
 record AdminWiring(
         BrokerContext broker,
         BrokerThreads threads,

@@ -14,14 +14,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Remembers across a restart which partitions this broker had. Only their logs may be deleted at a start: any other one
- * was put there by somebody, as from a backup. The checkpoints alone cannot tell, because they know no topic ids.
+ * The file {@value #FILE} of a data directory, which remembers across a restart which partitions this broker had. Only
+ * their logs may be deleted at a start: any other one was put there by hand, as from a backup. The checkpoints alone
+ * cannot tell, because they have no topic ids.
  */
 final class AssignedLogs {
     static final String FILE = "assigned.logs";
 
     private final Path file;
+    /** The logs that were found at the opening and that the broker's last run had too. Never changes afterwards. */
     private final Set<PartitionId> own;
+    /** The content of the file; null if it has to be written. */
     private Set<PartitionId> stored;
 
     /** @param checkpointed the logs that were found under a name which the checkpoints know */

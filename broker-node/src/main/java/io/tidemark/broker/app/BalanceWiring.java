@@ -25,13 +25,16 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The broker's part in balancing: it reports its loads to the active controller, and paces the moves. */
+/**
+ * The broker's {@link Part} in balancing. A periodic job reports the loads of replicas and disks to the active
+ * controller, which plans the moves, and adapts the rate at which this broker copies replicas ({@link MovePace}).
+ */
 final class BalanceWiring implements Part {
     private static final Logger LOG = LoggerFactory.getLogger(BalanceWiring.class);
     private static final long LOOK_MS = 1_000;
     /** During moves the reports also show their progress. */
     private static final long MOVING_REPORT_MS = 5_000;
-    /** A fraction of a disk. */
+    /** A change of a disk's fill by more than this fraction of its size is reported at once. */
     private static final double NOTABLE_FILL = 0.01;
 
     /** A change of any of these makes the controller need a fresh report. */
@@ -42,12 +45,16 @@ final class BalanceWiring implements Part {
     private final Partitions partitions;
 
     private MovePace pace = MovePace.FIRST;
+    /** The counters of all partition loops at the last run of the job. */
     private Tally counted = new Tally();
+    /** The circumstances of the last report; null before the first. */
     private Occasion occasion;
     private QuorumQuery.DiskLoad reportedDisk = new QuorumQuery.DiskLoad(0, 0, false);
     private long reportedMs = MonoClock.SYSTEM.now().ms();
+    /** True if the balancer had a move in progress at any time since the last report. */
     private boolean moved;
     private CompletableFuture<?> report = CompletableFuture.completedFuture(null);
+    /** The bytes per second that producers add to moving partitions, from the controller's last answer. */
     private volatile long movingWriteRate;
 
     BalanceWiring(BrokerContext broker, QuorumLink link, Partitions partitions) {
@@ -144,7 +151,10 @@ final class BalanceWiring implements Part {
         });
     }
 
-    /** True if the fill of a directory has changed notably since the last report, or if it has lost or regained its reserve. */
+    /**
+     * True if the fill of a directory has changed notably since the last report, or if it has lost or regained its
+     * reserve.
+     */
     private boolean isOutdated(QuorumQuery.DiskLoad now) {
         List<QuorumQuery.DirectoryLoad> before = reportedDisk.directories();
         return before.size() != now.directories().size()

@@ -25,11 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the port of the web console, and creates the console at its first request. Its default port gives way to the nodes
- * of this machine.
+ * The {@link Part} that opens the port of the web console, and creates the console at its first request. On its default
+ * port, the console closes when a node on this machine needs that port.
  */
 final class ConsoleWiring implements Part {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleWiring.class);
+    /** Time between two calls of {@link #reopen}. */
     private static final long RETURN_MS = 30_000;
 
     private final BrokerContext broker;
@@ -37,8 +38,11 @@ final class ConsoleWiring implements Part {
     private final Optional<ListenerSecurity> security;
     private final Predicate<InetAddress> allowed;
     private final Supplier<Backend> backend;
+    /** Null until the port has been opened. */
     private volatile HttpPort port;
+    /** Null until the first request. */
     private volatile Console console;
+    /** The reason that the health port gives while the console has no address. */
     private volatile String absence = "the broker is still starting";
     /** Guarded by this. */
     private boolean closed;
@@ -93,8 +97,8 @@ final class ConsoleWiring implements Part {
     }
 
     /**
-     * Any process of this machine can claim the port, so the console returns unless a node has taken it. Only the second
-     * call after a claim does so, which leaves the node time to bind.
+     * Any process of this machine can claim the port, so the console returns unless a node has taken it. Only the
+     * second call after a claim does so, which leaves the node time to bind.
      */
     synchronized void reopen() {
         boolean due = gaveWay;

@@ -24,8 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Prepares and runs the node of {@code tidemark start --from-env}: {@code ContainerMain STANDALONE.properties FILE}. It writes
- * FILE from the environment, and formats the directories that are blank; a node with several disks only if all are.
+ * Prepares and runs the node of {@code tidemark start --from-env}: {@code ContainerMain STANDALONE.properties FILE}. It
+ * writes FILE from the environment, and formats the directories that are blank; a node with several disks only if all
+ * are.
  */
 public final class ContainerMain {
     /** All nodes of a cluster must choose the same id without asking each other. */
@@ -88,7 +89,7 @@ public final class ContainerMain {
                 throw new IOException(node.directories() + " belong to cluster " + stored.get()
                         + ", but this is cluster " + cluster + "; check CLUSTER_ID and KAFKA_LOG_DIRS");
             }
-            // D6: a blank directory may be the mount point of a missing disk.
+            // A blank directory may be the mount point of a missing disk (D6).
             return;
         }
         List<String> words =

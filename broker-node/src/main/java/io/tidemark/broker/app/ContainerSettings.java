@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The settings of a node as the variables and mounts of Kafka's image give them.
+ * The settings of a node in a container, read from the variables and mounts that Kafka's image uses.
+ * {@link ContainerMain} writes them to the node's file.
  *
  * @param variables the variable that has set a key, by that key
  * @param problems the reasons why the node must not start, beside those of the values
@@ -161,7 +162,9 @@ record ContainerSettings(
         }
     }
 
-    /** Keeps a node from starting blank beside its data, and its data from going past a volume. */
+    /**
+     * Refuses a start on blank directories while the node has data elsewhere, and warns of a volume that stays unused.
+     */
     private void checkVolumes(Path root) {
         String key = values.containsKey("log.dirs") ? "log.dirs" : "log.dir";
         String variable = variables.getOrDefault(key, "");

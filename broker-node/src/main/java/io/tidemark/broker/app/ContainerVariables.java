@@ -6,7 +6,10 @@ import io.tidemark.config.Variables;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Finds the key that a variable of a container stands for, in the spellings of Kafka's image and of Bitnami's. */
+/**
+ * Translates the environment variables of a container into configuration keys, for {@link ContainerSettings}. It
+ * accepts the spellings of Kafka's image and of Bitnami's.
+ */
 final class ContainerVariables {
     static final String BITNAMI = "KAFKA_CFG_";
 
@@ -28,8 +31,8 @@ final class ContainerVariables {
     }
 
     /**
-     * Returns empty if the variable is not meant for the node. One that seems to be, but has no valid prefix, stands for an
-     * unknown key of its own name. So the node refuses it if it asks for protection, and warns otherwise.
+     * Returns empty if the variable is not meant for the node. One that seems to be, but has no valid prefix, stands
+     * for an unknown key of its own name. So the node refuses it if it asks for protection, and warns otherwise.
      */
     static Optional<String> keyOf(String variable, String value) {
         if (NO_KEY.matcher(variable).matches()

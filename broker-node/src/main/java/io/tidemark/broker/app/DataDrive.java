@@ -29,18 +29,23 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One entry of {@code log.dirs} with its threads: opens the directory, notices that it hangs, and opens it again. Thread-safe. */
+/**
+ * The {@link Drive} of a real broker: one entry of {@code log.dirs} with its threads, for the life of the broker. It
+ * opens the directory, takes it offline when a disk call fails or hangs, and opens it again on request. Each opening is
+ * a new {@link OpenDirectory}. Thread-safe.
+ */
 final class DataDrive implements Drive {
     /** Time between two calls of {@link #watch}. */
     static final long WATCH_MS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDrive.class);
-    /** How long anybody waits for a failed directory to close. */
+    /** The longest wait for a failed directory to close. */
     private static final long CLOSE_MS = 2_000;
     /** For work that may hang, and may come after {@link #threads} have ended. */
     private static final Executor OWN_THREAD =
             task -> Threads.daemon("close-directory").newThread(task).start();
 
+    /** Blocking work on one opening of the directory. */
     interface Use {
         void of(OpenDirectory open) throws IOException;
     }
@@ -51,9 +56,10 @@ final class DataDrive implements Drive {
     private final BrokerContext broker;
     private final Path path;
     private final SlowMachine machine;
-    /** The newest attempt. */
+    /** The latest opening of the directory, which may be unfinished or have failed. */
     private volatile OpenDirectory open;
 
+    /** The directory of the last opening that succeeded, even if it has failed since; null before the first. */
     private volatile LogDirectory directory;
     private volatile String problem = "it is not open yet";
     /** The steps on other threads, which end early if the disk hangs. */
@@ -61,8 +67,10 @@ final class DataDrive implements Drive {
     /** Null while {@link #open} is in use; else it completes once that is closed. */
     private volatile CompletableFuture<Void> closed;
 
+    /** True once the close of the failed {@link #open} has begun. Guarded by this. */
     private boolean closing;
     private volatile Runnable onFailure = () -> {};
+    /** True if a directory that is opened again must get its {@link DiskReserve} file back. */
     private volatile boolean keepsReserve;
 
     DataDrive(BrokerContext broker, Path path, BrokerThreads threads, SlowMachine machine, CopyAccounts copies) {
@@ -93,7 +101,7 @@ final class DataDrive implements Drive {
         return open;
     }
 
-    /** False from a failure until the next attempt. */
+    /** False from a failure until the next opening begins. */
     boolean usable() {
         return closed == null;
     }
@@ -103,8 +111,8 @@ final class DataDrive implements Drive {
     }
 
     /**
-     * Blocking: the first step of the broker's start. Throws DirectoryException if the directory is somebody else's, and
-     * IOException if it is only unusable.
+     * Blocking: locks the directory, as the first step of the broker's start. Throws DirectoryException if it belongs
+     * to another node or process, and IOException if it is only unusable.
      */
     List<SpareFolder> attach(OpenDirectory use) throws IOException {
         return use.attach(path.equals(broker.node().path()) ? broker::node : this::lock, machine);
@@ -127,7 +135,7 @@ final class DataDrive implements Drive {
         }
     }
 
-    /** Blocking: the second step. */
+    /** Blocking: recovers the logs, as the second step. */
     void recover(OpenDirectory use, BrokenMoves moves, RecoveryProgress progress) throws IOException {
         if (broker.config().disks().several()) {
             room.measure(() -> use.gate.get(() -> DiskSpace.of(path)));
@@ -139,7 +147,7 @@ final class DataDrive implements Drive {
                         use.id(), files, room, threads.workers(), (log, cause) -> failed(use, log, cause)));
     }
 
-    /** The last step. */
+    /** Brings the recovered directory online, as the last step, unless it has failed meanwhile. */
     synchronized void serve(OpenDirectory use) {
         if (use == open && usable()) {
             directory = use.directory();
@@ -171,7 +179,9 @@ final class DataDrive implements Drive {
         return done;
     }
 
-    /** Returns periodic work that pauses while the drive is offline. Its IOException is the directory's failure (R7.23). */
+    /**
+     * Returns periodic work that pauses while the drive is offline. Its IOException is the directory's failure (R7.23).
+     */
     UpkeepJob.Work writing(String purpose, Use work) {
         return () -> {
             OpenDirectory use = open;
@@ -186,7 +196,7 @@ final class DataDrive implements Drive {
         };
     }
 
-    /** Blocking. Nothing must be written to an empty mount point. */
+    /** Blocking: throws if one of several disks is not mounted. Nothing must be written to an empty mount point. */
     void requireMounted(OpenDirectory use) throws IOException {
         if (broker.config().disks().several()) {
             use.gate.run(() -> Files.size(path.resolve(DirectoryIdentity.FILE)));
@@ -206,7 +216,7 @@ final class DataDrive implements Drive {
         }
     }
 
-    /** R7.23: the failure of the only directory ends the process, so that other brokers take over. */
+    /** The failure of the only directory ends the process, so that other brokers take over (R7.23). */
     private void failed(OpenDirectory use, LogName log, Throwable cause) {
         if (!broker.config().disks().several()) {
             if (!broker.stopping().getAsBoolean()) {

@@ -24,8 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares and runs the node of {@code tidemark standalone}: {@code DevelopmentMain TEMPLATE PORT DATA/node.properties}. It
- * writes that file from the template, and formats the directory at the first start.
+ * Prepares and runs the node of {@code tidemark standalone}:
+ * {@code DevelopmentMain TEMPLATE PORT DATA/node.properties}. It writes that file from the template, and formats the
+ * directory at the first start.
  */
 public final class DevelopmentMain {
     private static final List<String> REPLACED = List.of(

@@ -14,7 +14,9 @@ import io.tidemark.node.MonoClock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Connects the data directories of a broker with the {@link DiskKeeper}, and with the requests and pages about them. */
+/**
+ * Connects the data directories of a broker with the {@link DiskKeeper}, and with the requests and pages about them.
+ */
 final class DiskWiring implements Part {
     private static final long FULL_RETRY_MS = 10_000;
 
@@ -24,6 +26,7 @@ final class DiskWiring implements Part {
     private final Partitions partitions;
     private final DiskKeeper keeper;
     private final DiskOrders orders;
+    /** Completes when the last attempt to open a full disk has ended. */
     private CompletableFuture<Void> reopening = CompletableFuture.completedFuture(null);
 
     DiskWiring(
@@ -67,7 +70,10 @@ final class DiskWiring implements Part {
         }
     }
 
-    /** D5: a full disk has not failed. Opening it frees its reserve, so that retention and moves can make room. */
+    /**
+     * Reopens the directories that went offline only because their disks were full (D5). An opening frees the reserve
+     * file, so that retention and moves can make room.
+     */
     private void reopenFull() {
         if (!reopening.isDone()) {
             return;
@@ -75,7 +81,7 @@ final class DiskWiring implements Part {
         for (DataDrive drive : drives) {
             LogDirectory last = drive.directory();
             if (last != null && last.failed() && drive.room.explains(last.failure())) {
-                // One after the other, because a second order is refused while the first runs.
+                // The drives open one after the other, because a second command is refused while the first runs.
                 reopening = reopening
                         .thenCompose(nothing -> orders.online(drive.path().toString(), false))
                         .exceptionally(refusal -> null);

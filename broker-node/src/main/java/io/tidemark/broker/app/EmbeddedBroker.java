@@ -13,10 +13,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** One run of a broker in the caller's process, which can pause and kill it. Not thread-safe. */
+/**
+ * A broker inside the caller's process, from one start to its stop. The cluster of {@code io.tidemark.junit} uses it,
+ * so that a test can pause and kill brokers. Not thread-safe.
+ */
 public final class EmbeddedBroker {
     private final NodeDirectory directory;
     private final Broker broker;
+    /** The event loops wait for this latch while the broker is paused. */
     private volatile CountDownLatch resumed = new CountDownLatch(0);
 
     /**

@@ -14,7 +14,7 @@ import java.io.PrintStream;
 import java.util.Collection;
 import java.util.function.Consumer;
 
-/** The only controller of a cluster, in the caller's process. */
+/** Runs the only controller of a test cluster of {@code io.tidemark.junit}, inside the caller's process. */
 public final class EmbeddedController implements Closeable {
     private final NodeDirectory directory;
     private final ControllerNode node;

@@ -10,9 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets other brokers take over while an event loop hangs in one of several disks, because the partitions of the other disks
- * on that loop stand still too (D5). It turns the clients away meanwhile: they would wait for their answers until
- * their own timeout, and only then look for the new leaders. Called on one thread.
+ * Asks the controllers to fence this broker while an event loop hangs in one of several disks, because that also blocks
+ * the loop's partitions on healthy disks (D5). Clients are disconnected meanwhile, or they would look for the new
+ * leaders only after their own timeout. A hang that lasts for the failure timeout ends the broker. Called on the thread
+ * that watches the disks.
  */
 final class HangingLoops {
     private static final Logger LOG = LoggerFactory.getLogger(HangingLoops.class);

@@ -7,8 +7,8 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 
 /**
- * The last part of a broker. It waits until the controllers unfence the broker, and begins a stop: it moves the leaders
- * to other brokers and ends the flow of images.
+ * The last {@link Part} of a broker, and so the first to close. At the start it waits until the controllers unfence the
+ * broker. At a stop it runs the controlled shutdown, and ends the delivery of metadata images.
  */
 record InService(
         BrokerContext broker,

@@ -2,7 +2,10 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.net.CallHandler;
 
-/** Lets the code that has created a broker in its own process disturb it. No setting of a node leads here. */
+/**
+ * The hooks with which {@link EmbeddedBroker} injects faults for tests: it intercepts requests and suppresses
+ * heartbeats. No setting of a node enables them.
+ */
 interface Interference {
     Interference NONE = new Interference() {};
 

@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The periodic jobs of a broker. They share one thread, or that of their disk, on which they may block, and begin once the broker has its
- * metadata. The purpose of a job completes a sentence that begins with "cannot".
+ * Collects the periodic jobs of a broker's parts, and schedules them once the broker has its metadata. Jobs share one
+ * thread, or that of their disk, and may block. The purpose of a job is for the log, where it completes a sentence that
+ * begins with the word cannot.
  */
 final class Jobs {
     private record Planned(BrokerThreads threads, long firstMs, long intervalMs, UpkeepJob job) {}
@@ -40,7 +41,7 @@ final class Jobs {
                 drive.threads, intervalMs, intervalMs, UpkeepJob.of(purpose, drive.writing(purpose, work))));
     }
 
-    /** Adds a job that only looks at one directory, at once and while that is online. */
+    /** Adds a job that only reads one directory. It first runs at the start, and pauses while the drive is offline. */
     void lookEvery(DataDrive drive, long intervalMs, String purpose, Work work) {
         planned.add(new Planned(drive.threads, 0, intervalMs, UpkeepJob.of(purpose, () -> {
             if (drive.serving() != null) {

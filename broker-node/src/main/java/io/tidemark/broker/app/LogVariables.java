@@ -4,7 +4,7 @@ import io.tidemark.broker.api.admin.LogLevels;
 import java.util.Map;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
 
-/** Applies the log levels that the variables of Kafka's image ask for. */
+/** Sets log levels at the start of a node, from the environment variables that Kafka's container image has for that. */
 final class LogVariables {
     static final String ROOT = "KAFKA_LOG4J_ROOT_LOGLEVEL";
     static final String LOGGERS = "KAFKA_LOG4J_LOGGERS";

@@ -20,7 +20,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the event loops and the connections of a broker. */
+/**
+ * The {@link Part} that owns the {@link NetServer} of a broker, with its event loops and listeners. Other parts get
+ * their {@link Relay}s to other brokers from it.
+ */
 final class NetworkWiring implements Part {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkWiring.class);
     private static final long KEEP_ROOM_MS = 5_000;

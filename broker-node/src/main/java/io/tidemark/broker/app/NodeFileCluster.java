@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Finds the nodes of a cluster from the file of one of them: it asks the controllers that the file names. */
+/**
+ * Finds the controllers, brokers and health ports of a cluster from the properties file of one node, for
+ * {@link NodeFileMain}. The constructor blocks while it asks the controllers that the file names.
+ */
 final class NodeFileCluster {
     private final NodeConfig node;
     private final String clusterId;
@@ -43,7 +46,7 @@ final class NodeFileCluster {
                 .values();
     }
 
-    /** The file may name only some members, or former ones. It has to do while there is no active controller. */
+    /** Asks the quorum for its voters, because the file may be outdated. Falls back on the file if that fails. */
     private List<QuorumVoter> members() throws IOException {
         try (QuorumAdmin quorum = new QuorumAdmin(
                 node.voters(), clusterId, node.rpc(), Operator.current().identity(), 0)) {

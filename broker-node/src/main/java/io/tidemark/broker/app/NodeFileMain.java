@@ -30,7 +30,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs the reports of {@code tidemark cluster} for a cluster without an inventory. */
+/**
+ * Runs the reports of {@code tidemark cluster --node-file FILE}, for a cluster without an inventory (the file that
+ * lists all nodes). Addresses and certificates come from the properties file of one node.
+ */
 @Command(
         name = "tidemark cluster",
         description = "Reports on the cluster of a node, with the addresses and the certificate in that node's file.")

@@ -36,7 +36,11 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One use of a data directory on a real disk: recovers its logs, and holds its lock, index and files until it is closed. */
+/**
+ * One opening of a data directory on a real disk: recovers its logs, and holds its lock, index and files until it is
+ * closed. {@link DataDrive} creates a new one for each attempt, so that late work from before a failure cannot touch
+ * the recovered logs (D7).
+ */
 final class OpenDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
     private static final String INDEX = "index";
@@ -44,7 +48,7 @@ final class OpenDirectory {
     private static final int NAMED = 10;
 
     final DiskGuard guard;
-    /** The only directory of a broker needs no guard, because its failure ends the process. */
+    /** The {@link #guard}, or an open gate for the only directory of a broker, whose failure ends the process. */
     final Gate gate;
 
     private final BrokerContext broker;
@@ -133,7 +137,7 @@ final class OpenDirectory {
                                 + ", so the controllers compare these logs with those of the other replicas");
     }
 
-    /** After a loss of power these can be nearly all logs. */
+    /** Names only the first logs, because after a loss of power the list can hold nearly all. */
     private static String some(List<QuorumCommand.LogRef> logs) {
         int more = logs.size() - NAMED;
         return more <= 0 ? logs.toString() : logs.subList(0, NAMED) + " and " + more + " more";
@@ -175,7 +179,7 @@ final class OpenDirectory {
         return assigned;
     }
 
-    /** Blocking: {@link DataDirectory#judged}. */
+    /** Blocking: stores the broker epoch in the directory; see {@link DataDirectory#judged}. */
     void judged(long brokerEpoch) throws IOException {
         if (several()) {
             gate.run(node::markAsOneOfSeveral);

@@ -13,7 +13,10 @@ import io.tidemark.config.BrokerConfig;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Serves {@code /why} and {@code /warnings}, which combine the state of several parts. */
+/**
+ * Adds {@code /why} and {@code /warnings} to the health port. They have a {@link Part} of their own because they
+ * combine the state of several others.
+ */
 record PageWiring(BrokerContext broker, Partitions partitions, CoordinatorWatch coordinators, QueueWatch queues)
         implements Part {
     @Override

@@ -5,8 +5,8 @@ import io.tidemark.model.metadata.ClusterImage;
 import java.io.IOException;
 
 /**
- * One part of a broker. {@link Broker} creates the parts, and calls these methods in the order in which they stand
- * here. A part implements only those that it needs.
+ * A component of a broker with its life cycle, such as the storage, the network or the console. {@link Broker} creates
+ * the parts, and calls these methods in the order in which they stand here. A part implements only those that it needs.
  */
 interface Part {
     /** Adds this part's APIs, pages, metrics and jobs. All parts exist by then, and no client is connected. */

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class QuorumWiring implements Part {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumWiring.class);
     private static final long COMPARE_HISTORY_MS = 600_000;
+    /** The most retries while a new cluster does not report its real metadata level yet. */
     private static final int LEVEL_LOOKS = 100;
     private static final long LEVEL_LOOK_MS = 100;
 

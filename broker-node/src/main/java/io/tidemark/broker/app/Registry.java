@@ -4,9 +4,9 @@ import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.net.relay.Reception;
 
 /**
- * Collects the APIs, pages, metrics and jobs of the parts of a broker.
+ * Collects the APIs, pages, metrics and jobs of a broker. Each part adds its own in {@link Part#register}.
  *
  * @param health takes pages, metrics and lines of {@code /problems}
- * @param questions takes the answers to the questions of other brokers
+ * @param questions takes the handlers for internal queries between brokers
  */
 record Registry(ApiDispatcher.Builder apis, BrokerHealth health, Jobs jobs, Reception questions) {}

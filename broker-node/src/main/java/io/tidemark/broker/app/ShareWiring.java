@@ -19,7 +19,10 @@ import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.ClusterImage;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Connects share groups with the other parts of a broker. The group coordinator and they use each other. */
+/**
+ * Creates the components of share groups, and registers their APIs and metrics. It belongs to {@link CoordinatorWiring}
+ * and is no {@link Part} itself, because share groups and the group coordinator use each other.
+ */
 final class ShareWiring {
     private final BrokerConfig config;
     private final ShareContext context;

@@ -2,7 +2,10 @@ package io.tidemark.broker.app;
 
 import java.util.function.IntConsumer;
 
-/** One orderly stop, as it passes through the parts of a broker on one thread. */
+/**
+ * The state of one orderly stop, which is passed to {@link Part#closeInOrder} of each part on one thread. The parts
+ * report their progress to it, and learn from it if the shutdown counts as clean.
+ */
 final class Shutdown {
     private final boolean registered;
     private final IntConsumer left;

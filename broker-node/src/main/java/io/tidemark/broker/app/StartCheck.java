@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Collects all reasons why a node does not start, so that one start names them all. Stores and logins are opened here only
- * if the start fails anyway, because they may ask a Kerberos server or an issuer of tokens.
+ * Collects all reasons why a node does not start, so that one start names them all. Stores and logins are opened here
+ * only if the start fails anyway, because they may ask a Kerberos server or an issuer of tokens.
  */
 final class StartCheck {
     private final Path file;

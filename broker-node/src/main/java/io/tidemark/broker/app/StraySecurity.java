@@ -19,8 +19,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds requests for a login, TLS, ACLs or a narrower address in the places from which a node takes no keys: variables,
- * system properties, and the files of other images (U4.13).
+ * Finds security settings (a login, TLS, ACLs or a narrower address) in places that the node would ignore: variables,
+ * system properties, and the files of other images. {@link StartCheck} then refuses the start, so that no node runs
+ * with less protection than its operator intended (U4.13).
  *
  * @param root of the container's file system; empty if the node starts from a file
  */

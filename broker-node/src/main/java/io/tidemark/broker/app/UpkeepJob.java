@@ -23,6 +23,7 @@ final class UpkeepJob implements Runnable {
     private final String purpose;
     private final Work work;
     private final BiConsumer<UpkeepJob, IOException> onIoFailure;
+    /** Limits the log to one failure a minute. */
     private final RateLimiter lines = RateLimiter.create(1.0 / 60);
 
     private UpkeepJob(String purpose, Work work, BiConsumer<UpkeepJob, IOException> onIoFailure) {

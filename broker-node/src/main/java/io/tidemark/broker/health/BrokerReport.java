@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The state of one broker, for the consoles of all brokers.
+ * The health, log sizes and traffic of one broker. The console of any broker fetches it with {@link #QUESTION}.
  *
  * @param problems and {@code warnings}: the lines of {@code /problems} and {@code /warnings}
  * @param ledBytes by topic, the size of the logs that this broker leads

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Reports the data directories that are offline. Touches no disk. */
+/**
+ * Reports a broker's offline data directories in {@code /problems} and as a metric. Touches no disk, since one may
+ * hang.
+ */
 public record DriveHealth(int broker, Supplier<ClusterImage> image, List<? extends Drive> drives)
         implements MetricSource {
     public List<String> problems() {

@@ -4,7 +4,10 @@ import io.tidemark.broker.storage.directory.LogDirectories;
 import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.ClusterImage;
 
-/** Counts the offline directories of a broker, and their replicas, which no partition loop knows. */
+/**
+ * The numbers of a broker's offline directories and of their replicas, for its metrics. The replicas are counted in the
+ * metadata, because no partition loop has them.
+ */
 public record OfflineDisks(int directories, long replicas) {
     static final OfflineDisks NONE = new OfflineDisks(0, 0);
 

@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reports the copies of logs that a returning disk brought, and that do not count (D2). */
+/**
+ * Builds the lines of {@code /warnings} about {@code -old} folders. These are copies of logs that a returning disk
+ * brought, while the metadata places their replicas in another directory (D2).
+ */
 final class OldCopies {
     private OldCopies() {}
 

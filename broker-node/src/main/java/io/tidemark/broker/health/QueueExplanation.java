@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Explains why the records of a share partition are delivered or not (Q6.3). */
+/**
+ * Explains for {@code /why}, as text or JSON, why the records of a share partition are delivered or not (Q6.3). A run
+ * is a range of offsets in the same state, and a holder is a member that has acquired records.
+ */
 record QueueExplanation(QueueView view) {
     private static final int MOST_NAMED = 8;
     private static final int MOST_RUNS_IN_JSON = 1_000;

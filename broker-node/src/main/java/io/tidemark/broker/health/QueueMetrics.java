@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 public record QueueMetrics(Queues queues, ShareSessions sessions) implements MetricSource {
     private static final long PATIENCE_MS = 5_000;
 
-    /** A holder is named only after this time, because each name is a series of its own. */
+    /** A member that holds records is named only after this time, because each name is a series of its own. */
     private static final long LONG_HOLD_MS = 10_000;
 
     @Override

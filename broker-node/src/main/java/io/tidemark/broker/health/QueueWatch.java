@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Asks the share partitions of this broker for their state (Q6.3). */
+/** Reads the state of this broker's share partitions on their loops, for {@code /why} and {@code /warnings} (Q6.3). */
 public record QueueWatch(Queues queues) {
     private static final int MOST_WARNINGS = 5;
 

@@ -3,8 +3,8 @@ package io.tidemark.broker.health;
 import io.tidemark.model.metadata.ClusterImage;
 
 /**
- * Counts the replicas of a broker that are not back in their ISRs since its start. Once all were back, the count stays 0: a
- * probe must not take a broker from its clients because one follower lags. Thread-safe.
+ * Counts the replicas of a broker that are not back in their ISRs since its start. Once all were back, the count stays
+ * 0: a probe must not take a broker from its clients because one follower lags. Thread-safe.
  */
 public final class Rejoining {
     private final int brokerId;

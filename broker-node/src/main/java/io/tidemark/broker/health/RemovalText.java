@@ -10,7 +10,10 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Explains when the tombstones and markers of one replica go, and which replica keeps them (G1.35, G1.60). */
+/**
+ * Explains for {@code /why} and {@code /warnings} when compaction removes the tombstones and transaction markers of a
+ * replica, and which replica delays that (G1.35, G1.60). {@link Settling} explains the terms.
+ */
 final class RemovalText {
     private RemovalText() {}
 

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Describes the records that this broker has set aside (B27), for {@code /problems} and {@code /why}. Reads the disk. */
+/**
+ * Describes the records that this broker had to truncate and has kept because they may be committed (B27), for
+ * {@code /problems} and {@code /why}. Reads the disk.
+ */
 public record SetAsideReport(Supplier<List<SetAsideRecords>> directories) {
 
     /**

@@ -14,7 +14,10 @@ import java.security.interfaces.ECPublicKey;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Knows what the native engine can do, which needs less CPU than the JDK's but supports fewer kinds of keys (U1.3). */
+/**
+ * Tells {@link TlsEngines} if the native TLS engine can serve a given key, policy or peer. BoringSSL needs less CPU
+ * than the JDK's engine, but supports fewer kinds of keys (U1.3).
+ */
 final class BoringSsl {
     /** BoringSSL always offers these. */
     private static final List<String> SUITES =

@@ -11,7 +11,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * A user on whose behalf a broker makes requests.
+ * A user on whose behalf a broker makes requests, as for the console. The handlers apply this user's ACLs and quotas.
  *
  * @param listener the listener whose login or certificate has named the user
  */

@@ -17,10 +17,10 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
 
 /**
- * Finds a request whose rows would keep Kafka's parser busy for minutes or hours (X22). The parser puts the rows of many
- * APIs into a hash table with linear probing, which grows at the last row. That step takes cubic time for keys that
- * repeat or collide, and nothing can interrupt it. So this class reads the rows beforehand, along the schema of the
- * request, and computes the work from their hash codes.
+ * Detects a request whose rows (array elements) would keep Kafka's parser busy for minutes or hours (X22). The parser
+ * puts the rows of many APIs into a hash table with linear probing, which grows at the last row. That step takes cubic
+ * time for keys that repeat or collide, and nothing can interrupt it. So {@link RequestParser} first lets this class
+ * read the rows along the schema of the request, and compute the work from their hash codes.
  */
 final class CollidingRows {
     /** Some seconds of work, which about 2,000 rows with one hash code cause. */

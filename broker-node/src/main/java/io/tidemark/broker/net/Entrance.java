@@ -13,8 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the thread that accepts connections, and knows each of them from then on, also before its event loop has taken it
- * up. This thread never touches a disk. So it can refuse and end connections while an event loop hangs in one (D5).
+ * Runs the acceptor thread of the {@link NetServer}, and tracks each connection, even before an event loop has
+ * registered it. This thread never touches a disk. So it can refuse and end connections while an event loop hangs in
+ * one (D5).
  */
 @ChannelHandler.Sharable
 final class Entrance extends ChannelInboundHandlerAdapter implements AutoCloseable {

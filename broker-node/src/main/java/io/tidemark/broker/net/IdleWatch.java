@@ -2,7 +2,9 @@ package io.tidemark.broker.net;
 
 import io.netty.channel.ChannelOutboundBuffer;
 
-/** Notes when a {@link Connection} was last used, and closes it if it is idle or stalled. Used on the event loop only. */
+/**
+ * Notes when a {@link Connection} was last used, and closes it if it is idle or stalled. Used on the event loop only.
+ */
 final class IdleWatch {
     private final Connection connection;
     private final FrameReader reader;
@@ -22,7 +24,7 @@ final class IdleWatch {
         usedNanos = System.nanoTime();
     }
 
-    /** When bytes were last received or sent, as of {@link System#nanoTime}. May be called on any thread. */
+    /** Returns the {@link System#nanoTime} at which bytes were last received or sent. May be called on any thread. */
     long usedNanos() {
         return usedNanos;
     }
@@ -52,7 +54,9 @@ final class IdleWatch {
         }
     }
 
-    /** True if no request waits for its response, and no bytes have been received or sent for longer than {@code nanos}. */
+    /**
+     * True if no request waits for its response, and no bytes have been received or sent for longer than {@code nanos}.
+     */
     private boolean isIdle(long now, long nanos) {
         return connection.open()
                 && !connection.handover().busy()

@@ -20,7 +20,10 @@ import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** A request that has no connection: a broker makes it for a {@link Caller}. One of the {@link RequestWorkers} handles it. */
+/**
+ * A request without a client connection, which a broker makes for a {@link Caller} such as a user of the console. It
+ * passes through the usual handlers on one of the {@link RequestWorkers}, and its response completes a future.
+ */
 final class RelayedCall implements Call {
     /** Records are copied to the heap several times on their way, so a larger batch is refused. */
     private static final int MOST_RECORD_BYTES = 16 << 20;
@@ -31,6 +34,7 @@ final class RelayedCall implements Call {
     private final Executor workers;
     private final CompletableFuture<ByteBuffer> outcome = new CompletableFuture<>();
     private final AtomicBoolean answered = new AtomicBoolean();
+    /** The thread that is in the handler; null once the handler has returned. */
     private volatile Thread worker;
     private Allowance allowance = Allowance.UNLIMITED;
     private Rights rights = Rights.NONE;

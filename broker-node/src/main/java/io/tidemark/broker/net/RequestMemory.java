@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.function.Supplier;
 
 /**
- * Gets the reader of a {@link Connection} the memory that it cannot have at once: waits in the queue of the {@link
- * FrameBudget}, and has a worker allocate large buffers. Used on the event loop only.
+ * Obtains memory for a request that a {@link Connection} is reading, without blocking the event loop. It queues at the
+ * {@link FrameBudget} while that is exhausted, and has a worker allocate large buffers. Used on the event loop only.
  */
 final class RequestMemory {
     private final Connection connection;

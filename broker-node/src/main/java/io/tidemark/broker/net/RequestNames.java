@@ -38,8 +38,8 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The topics, groups or transactional ids that one request concerns. In doubt a request concerns all of them, which
- * costs a wait and never an outdated answer.
+ * The topics, groups or transactional ids that one request concerns. {@link RequestOrder} lets requests with different
+ * names run at the same time. In doubt a request concerns all names, which costs a wait and never an outdated answer.
  *
  * @param names strings, or topic ids; empty for all
  */

@@ -5,7 +5,11 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.requests.AbstractRequest;
 
-/** Decides whether one request must wait for the answer to an earlier one of its connection (R4.60). Not thread-safe. */
+/**
+ * Decides whether one request must wait for the answer to an earlier one of its connection (R4.60). Pipelined requests
+ * run at the same time unless their {@link RequestScope}s and {@link RequestNames} show a dependency. Each call has one
+ * instance. Not thread-safe.
+ */
 final class RequestOrder {
     private final AbstractRequest request;
     private final RequestScope scope;

@@ -47,7 +47,9 @@ record RequestScope(List<Subject> changes, Set<Subject> needs) {
         ASSIGNMENTS(RequestNames.Kind.GROUP),
         DELETED_GROUPS(RequestNames.Kind.GROUP),
         OFFSETS(RequestNames.Kind.GROUP),
-        /** Offsets of a transaction. They reach the group coordinator only after the transaction coordinator's consent. */
+        /**
+         * Offsets of a transaction. They reach the group coordinator only after the transaction coordinator's consent.
+         */
         PENDING_OFFSETS(RequestNames.Kind.GROUP),
         TRANSACTIONS(RequestNames.Kind.TRANSACTIONAL_ID),
         TRANSACTIONAL_WRITES(RequestNames.Kind.TRANSACTIONAL_ID);

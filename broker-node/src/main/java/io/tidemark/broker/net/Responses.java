@@ -35,6 +35,7 @@ final class Responses implements LoopHost.Flushable {
     private boolean inPortions;
 
     private int outstandingCalls;
+    /** The size of the outstanding requests, and of the responses that they have so far. */
     private long outstandingBytes;
     private boolean unflushed;
 

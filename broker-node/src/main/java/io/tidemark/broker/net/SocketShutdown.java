@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Shuts down the socket of a channel without the help of its event loop, which Netty needs for every close.
  *
- * <p>The loop may close that socket at the same moment, and the kernel may then give its descriptor to another one. With
- * NIO the JDK prevents a shutdown from reaching that. With epoll this object's lock does: Netty marks a channel as
+ * <p>The loop may close that socket at the same moment, and the kernel may then give its descriptor to another one.
+ * With NIO the JDK prevents a shutdown from reaching that. With epoll this object's lock does: Netty marks a channel as
  * inactive, cancels its registration, and only then closes the descriptor, and the cancellation waits for the lock.
  */
 final class SocketShutdown {

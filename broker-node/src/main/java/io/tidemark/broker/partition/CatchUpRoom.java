@@ -7,7 +7,8 @@ import io.tidemark.model.Quantities;
 import java.util.List;
 
 /**
- * Keeps a follower outside the ISR from filling its disk (D13). Called on the partition loop only.
+ * Keeps a follower outside the ISR from filling its disk: the records of a fetch response (an answer) are appended only
+ * if disk space can be set aside for them (D13). Called on the partition loop only.
  *
  * <pre>
  *   a new replica, or one whose log was empty   needs room for the whole rest of the leader's log
@@ -31,6 +32,7 @@ final class CatchUpRoom {
     /** The bytes that the replica waits for; 0 if it does not wait. */
     private long needed;
 
+    /** The loop's time when records were last dropped for lack of room. */
     private long refusedMs;
 
     CatchUpRoom(OpenPartition partition) {
@@ -85,7 +87,10 @@ final class CatchUpRoom {
         return false;
     }
 
-    /** Returns the task that counts the bytes of the last answer, unless they were dropped, and then runs {@code written}. */
+    /**
+     * Returns the task that counts the bytes of the last answer, unless they were dropped, and then runs
+     * {@code written}.
+     */
     Runnable counting(int bytes, Runnable written) {
         RoomPromise charged = promise;
         return charged == null || needed > 0
@@ -104,7 +109,9 @@ final class CatchUpRoom {
                 && needed > partition.directory().room().roomForCopies();
     }
 
-    /** The same for all calls within a period, so that their timers do not add up. */
+    /**
+     * Returns the time of the next check. It is the same for all calls within a period, so that timers do not add up.
+     */
     long nextCheckMs() {
         return (Math.floorDiv(partition.loop().now().ms(), CHECK_MS) + 1) * CHECK_MS;
     }

@@ -3,12 +3,12 @@ package io.tidemark.broker.partition;
 import java.util.ArrayDeque;
 
 /**
- * Paces the creation of the logs of one loop. Creating a log is mostly work for the processor, so thousands at once would
- * starve the loop. So the loop begins a few in each turn, and the other threads wait while it is busy. A large topic starts
- * slowly, so that the answer to CreateTopics goes out first. Called on the partition loop only.
+ * Paces the creation of the logs of one loop. Creating a log is mostly work for the processor, so thousands at once
+ * would starve the loop. So the loop begins a few in each turn, and the other threads wait while it is busy. A large
+ * topic starts slowly, so that the answer to CreateTopics goes out first. Called on the partition loop only.
  */
 public final class LogCreations {
-    /** Syncs that run at once share the commits of the file system's journal. */
+    /** The most creations at a time. Syncs that run at once share the commits of the file system's journal. */
     static final int MOST = 16;
 
     /** With more logs waiting than this, one more may run for every {@link #STEP} that have ended. */
@@ -19,7 +19,7 @@ public final class LogCreations {
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
-    /** Counts since the last time that there was nothing to do. */
+    /** The creations that have ended since there was last nothing to do. */
     private int ended;
 
     /** @param begin starts the work on another thread; {@link #ended} must follow, whatever the outcome */

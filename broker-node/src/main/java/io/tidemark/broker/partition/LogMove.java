@@ -49,9 +49,11 @@ public final class LogMove {
     private final ReplicationQuota quota;
     private final RoomPromise room;
     private final Runnable ended;
+    /** The directories that have been asked to keep their folder as a spare one, because the other has failed. */
     private final Set<LogDirectory> stranded = new HashSet<>();
 
     private Phase phase = Phase.COPYING;
+    /** Null until the move has had its first turn in the partition's work. */
     private LogTransfer transfer;
     /** The directory whose answer is outstanding; null if none is. */
     private LogDirectory busy;
@@ -59,6 +61,7 @@ public final class LogMove {
     private MonoTime pausedAt;
     private int earlySyncs;
     private int stepBytes = STEP_BYTES;
+    /** The bytes that were still to be copied after the previous step. */
     private long leftBytes = Long.MAX_VALUE;
     private boolean discarded;
 
@@ -78,7 +81,7 @@ public final class LogMove {
         return target;
     }
 
-    /** Null before it has begun. */
+    /** Returns the copy; null before it has begun. */
     public LogCopy copy() {
         return transfer == null ? null : transfer.copy();
     }
@@ -87,7 +90,7 @@ public final class LogMove {
         return phase == Phase.ENDED;
     }
 
-    /** True if it can no longer be cancelled. */
+    /** True while the folders are renamed, when it is too late to cancel the move. */
     public boolean renaming() {
         return phase == Phase.RENAMING;
     }
@@ -305,7 +308,9 @@ public final class LogMove {
         return true;
     }
 
-    /** The directory that is left does not wait for the other one, which may hang. */
+    /**
+     * Lets the healthy directory keep its folder as a spare one. It does not wait for the failed one, which may hang.
+     */
     private void strand() {
         if (!source.failed() && busy != source && stranded.add(source)) {
             transfer.strandSource();

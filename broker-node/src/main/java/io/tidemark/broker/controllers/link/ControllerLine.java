@@ -29,6 +29,7 @@ final class ControllerLine {
     /** No answer is expected after this time. */
     static final long FORGET_MS = 30_000;
 
+    /** A connection that leaves all requests unanswered for at least this time is replaced. */
     private static final long FIRST_SILENCE_MS = 2_000;
 
     /** The time for a connection that replaces a silent one. It may need a TLS handshake on a busy machine. */
@@ -80,13 +81,15 @@ final class ControllerLine {
         List.copyOf(open).forEach(connection -> connection.failed(new IOException("the link is closed")));
     }
 
+    /** A request that awaits its answer. The timer {@code forgetting} fails it after {@link #FORGET_MS}. */
     private record Pending(
             CompletableFuture<RaftClientReply> answer, MonoTime sent, boolean read, ScheduledFuture<?> forgetting) {}
 
     private final class Connection implements Transport.Listener {
+        /** The unanswered requests, by call id. */
         private final Map<Long, Pending> pending = new HashMap<>();
         private final Transport.Wire wire = transport.connect(controller, this);
-        /** When the first request after the last answer was sent; null if there is none. */
+        /** The time at which the first request after the last answer was sent; null if there is none. */
         private MonoTime silentSince;
 
         CompletableFuture<RaftClientReply> send(RaftClientRequest request) {

@@ -25,8 +25,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
 /**
- * Sends all requests of a connection over one gRPC stream. Ratis' own client does not fit: it drops answers that come
- * after its timeout, and needs a new connection after each answer of a controller that is not the active one.
+ * The {@link Transport} to the controllers over gRPC, with one stream for all requests of a connection. Ratis' own
+ * client does not fit: it drops answers that come after its timeout, and needs a new connection after each answer of a
+ * controller that is not the active one.
  */
 final class GrpcTransport implements Transport {
     /** Held in a field, because java.util.logging forgets the level of a logger that is not referenced. */

@@ -61,7 +61,7 @@ final class NettyTransport implements Transport {
         }
     }
 
-    /** It only works with loopback addresses. */
+    /** Returns false, because this transport is used only with loopback addresses. */
     @Override
     public boolean canFallSilent() {
         return false;

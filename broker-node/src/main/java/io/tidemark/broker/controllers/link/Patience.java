@@ -16,10 +16,11 @@ final class Patience {
     static final long MEMORY_MS = 10_000;
 
     private final long usualMs;
+    /** The timeout that applies until {@link #prolongedUntil}. */
     private long prolongedMs;
     /** Null before the first slow answer. */
     private MonoTime prolongedUntil;
-    /** When the latest request that succeeded was sent. */
+    /** The time at which the latest successful request was sent. */
     private MonoTime progress = new MonoTime(Long.MIN_VALUE);
 
     Patience(long usualMs) {

@@ -1,6 +1,9 @@
 package io.tidemark.broker.controllers.link;
 
-/** Spaces the retries of a request: quickly for as long as an election usually takes, and then ever more slowly. */
+/**
+ * Computes the backoff for commands and heartbeats to the controllers. It stays short for as long as an election
+ * usually takes, and then grows up to a limit.
+ */
 final class RetryDelay {
     private static final int QUICK_RETRIES = 100;
     private static final int RETRIES_PER_STEP = 10;

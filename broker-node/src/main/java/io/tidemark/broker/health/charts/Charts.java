@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Two lines for this broker, for each of its topics and for each of its groups. Thread-safe. */
+/**
+ * Keeps the time series for the console's charts in memory: two for this broker, and two for each of its topics and
+ * groups (see {@link Kind}). A periodic job adds samples, and consoles read them with {@link #QUESTION}. Thread-safe.
+ */
 public final class Charts {
     public static final Question<Wanted, Lines> QUESTION = new Question<>(-3, Wanted.class, Lines.class);
 
@@ -31,6 +34,7 @@ public final class Charts {
     private static final class Chart {
         private final Map<Period, List<Ring>> rings = new EnumMap<>(Period.class);
         private long sampledMs;
+        /** The wall clock at the last sample above zero. */
         private long busyMs;
 
         void add(long nowMs, double first, double second) {

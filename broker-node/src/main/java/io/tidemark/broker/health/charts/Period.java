@@ -1,6 +1,6 @@
 package io.tidemark.broker.health.charts;
 
-/** The time that a chart shows, and its resolution. */
+/** The time span that a chart of the console shows, as a number of points and the time between two of them. */
 public enum Period {
     QUARTER_HOUR(5_000, 180),
     THREE_HOURS(60_000, 180),

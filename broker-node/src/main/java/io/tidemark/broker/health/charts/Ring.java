@@ -4,11 +4,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The last points of one figure in one {@link Period}. A point is the mean of its samples. Not thread-safe. */
+/**
+ * A ring buffer with one time series of {@link Charts} over one {@link Period}. A point is the mean of its samples. Not
+ * thread-safe.
+ */
 final class Ring {
     private final Period period;
+    /** Holds NaN for a step without a sample. */
     private final float[] points;
+    /** The step of the last sample: its time divided by the length of a step. */
     private long newest;
+    /** The number of samples in that step. */
     private int samples;
 
     Ring(Period period) {

@@ -7,7 +7,10 @@ import io.tidemark.broker.partition.traffic.Counted;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Turns the counters of the partition loops into rates, and adds them to the charts. */
+/**
+ * Measures the bytes per second that clients write to and read from each topic on this broker. A periodic job samples
+ * the counters of the partition loops, and the rates go to the {@link Charts}.
+ */
 public final class TrafficMeter {
     private static final long PATIENCE_MS = 1_000;
 
@@ -27,6 +30,7 @@ public final class TrafficMeter {
 
     private final Partitions partitions;
     private final Charts charts;
+    /** The byte counters at the last sample, by topic. */
     private Map<String, Traffic> counted = Map.of();
     private long countedNanos = System.nanoTime();
     private volatile Map<String, Traffic> rates = Map.of();

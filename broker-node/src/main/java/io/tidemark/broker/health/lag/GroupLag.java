@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The lag of one group at one moment.
+ * The lag of one group at one moment, by topic and partition. {@link LagRound} computes it for metrics and consoles.
  *
  * @param known false if the offsets of the group could not be read
  */
@@ -45,6 +45,8 @@ public record GroupLag(String id, String type, String state, boolean known, List
     }
 
     /**
+     * The lag in one partition, whose high watermark is {@code end}.
+     *
      * @param committed and {@code end}: -1 if unknown
      * @param heldBy the open transaction that holds the group here, in words; else null
      */

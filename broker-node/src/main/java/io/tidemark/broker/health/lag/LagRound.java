@@ -18,12 +18,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
-/** One measurement of the groups of a coordinator: the questions to the leaders, and the lag that follows from their answers. */
+/**
+ * One measurement of the lag of the groups that this broker coordinates. It turns their committed offsets into queries
+ * to the partition leaders, and the answers into {@link GroupLag}s. {@link LagSampler} sends the queries.
+ */
 final class LagRound {
     /** Keeps a question far below the largest request. */
     private static final int ROWS_IN_A_QUERY = 20_000;
 
-    /** Groups with the same offset share a search. A new leader may have another log, so it is asked anew. */
+    /**
+     * The key of a search, shared by groups with the same offset. It has the epoch because a new leader's log may
+     * differ.
+     */
     record Place(PartitionId id, int leaderEpoch, long committed) {}
 
     /** @param places in the order of the query's rows */

@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link LagRound} every {@link #INTERVAL_MS}, and more often while a console asks and rounds are cheap. The
+ * Measures the lag of the groups that this broker coordinates, and keeps the last result for metrics and consoles. A
+ * {@link LagRound} runs every {@link #INTERVAL_MS}, and more often while a console asks and rounds are cheap. The
  * rounds have a thread of their own, because they wait for other brokers. Thread-safe.
  */
 public final class LagSampler implements AutoCloseable {
@@ -35,7 +36,7 @@ public final class LagSampler implements AutoCloseable {
     private static final long CONSOLE_PATIENCE_MS = 200;
     private static final long LEAST_PAUSE_MS = 1_500;
 
-    /** With this many offsets for each millisecond of the pause, 10,000 offsets are measured only every interval. */
+    /** The pause between samples grows with the number of offsets, and reaches {@link #INTERVAL_MS} at 10,000. */
     private static final double OFFSETS_PER_MS = 10_000.0 / INTERVAL_MS;
 
     /**
@@ -55,6 +56,7 @@ public final class LagSampler implements AutoCloseable {
     private final Relay relay;
     private final ExecutorService thread;
     private volatile Measured latest = new Measured(0, false, Map.of());
+    /** Before this time a console gets the last result, unless it insists on a new round. */
     private volatile MonoTime quietUntil = MonoClock.SYSTEM.now();
 
     /** The round that has not begun yet, or null. Guarded by this. */

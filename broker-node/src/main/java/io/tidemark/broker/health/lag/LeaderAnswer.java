@@ -13,11 +13,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Answers one {@link UnreadQuery}, a few partitions at a time, so that consumers never wait behind all of them. */
+/**
+ * The leader's side of a lag measurement: answers one {@link UnreadQuery} with an {@link UnreadSearch} for each row.
+ * Only a few searches run at a time, so that consumers never wait behind all of them.
+ */
 public final class LeaderAnswer {
     private static final int AT_A_TIME = 64;
 
-    /** Slow disks then leave the last rows unknown, and not all. */
+    /**
+     * The answer is sent after this time even if it is incomplete, so a slow disk leaves only the last rows unknown.
+     */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private record Asked(PartitionId id, UnreadQuery.Row row) {}

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import io.tidemark.broker.net.relay.Question;
 import java.util.List;
 
-/** A coordinator's question to a leader: which are the first unread records behind these offsets? */
+/**
+ * Asks a partition leader for the first record at or after each committed offset. The group coordinator needs its
+ * offset and timestamp to compute the lag in records and in seconds. {@link LeaderAnswer} answers it.
+ */
 public record UnreadQuery(List<Topic> topics) {
     public static final Question<UnreadQuery, Answer> QUESTION = new Question<>(-1, UnreadQuery.class, Answer.class);
 
@@ -21,6 +24,9 @@ public record UnreadQuery(List<Topic> topics) {
     public record Answer(List<Finding> rows) {}
 
     /**
+     * The result of one search. {@code start}, {@code stable} and {@code end} are the log start offset, the last stable
+     * offset and the high watermark.
+     *
      * @param offset where the search has ended: at the first unread record, or else at or behind {@code end}
      * @param complete false if the search has ended early, in a long run of aborted batches
      * @param stamp while the leader has the same stamp, compaction has not removed the record

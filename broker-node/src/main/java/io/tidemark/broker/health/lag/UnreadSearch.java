@@ -17,7 +17,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Finds the first unread record of one partition, on its leader's loop. Only the reader pool waits for the disk. */
+/**
+ * Finds the first record that a group has not read in one partition, for {@link LeaderAnswer}. It skips transaction
+ * markers and aborted batches, which are no lag. Runs on the leader's loop; only the reader pool waits for the disk.
+ */
 final class UnreadSearch implements ReadSink {
     /** A marker or one aborted batch is usual, so the first reads take one batch each. */
     private static final int SHORT_READS = 3;
@@ -30,7 +33,9 @@ final class UnreadSearch implements ReadSink {
     private final UnreadQuery.Row asked;
     private final Consumer<UnreadQuery.Finding> then;
     private Lag.Bounds log;
+    /** The progress of compaction when the search began. An earlier finding with the same stamp is still valid. */
     private long stamp;
+    /** The offset that the search has reached. */
     private long offset;
     private int reads;
 
@@ -112,7 +117,7 @@ final class UnreadSearch implements ReadSink {
         }
     }
 
-    /** Returns the next step. */
+    /** Searches the batch headers, releases the slice, and returns the next step for the loop. */
     private Runnable scan(FileSlice slice, AbortedInSlice aborted) {
         try {
             SliceBatches walk = SliceBatches.headers(slice);

@@ -12,7 +12,10 @@ import java.util.NoSuchElementException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** Goes through the partitions of a leader's Fetch response, and reads their batches. */
+/**
+ * Iterates over the partitions (rows) of a leader's Fetch response, and verifies their batches. It keeps the position,
+ * so that a follower can spread a large response over several turns of its loop.
+ */
 final class FetchedRows implements Iterator<FetchResponseData.PartitionData> {
     private final PeerResponse response;
     private final Iterator<FetchResponseData.FetchableTopicResponse> topics;

@@ -18,8 +18,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 
 /**
- * Puts a caller and a request into Kafka's Envelope, and takes the caller out again. The field of the principal begins
- * with the listener, whose builder has encoded the rest.
+ * Wraps a request and its {@link Caller} in Kafka's Envelope for {@link Relay}, and decodes the caller for
+ * {@link Reception}. The principal field begins with the listener and its protocol; that listener's principal builder
+ * encodes the rest.
  *
  * @param principals returns nothing for a plain listener
  */

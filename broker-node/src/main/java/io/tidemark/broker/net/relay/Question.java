@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A question between brokers for which Kafka has no API. It travels as JSON, and unknown fields are ignored, so a later
- * version may add some.
+ * A kind of query between brokers for which Kafka has no API, such as that for the lag of groups. {@link Relay} sends
+ * it, and {@link Reception} answers it. It travels as JSON, and unknown fields are ignored, so a later version may add
+ * some.
  *
  * @param id negative: it stands where a request has its API key
  */

@@ -19,7 +19,11 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.utils.Utils;
 
-/** Answers the relayed requests and the questions for this broker, whether they come from here or in an Envelope. */
+/**
+ * The receiving end of a {@link Relay}. It passes relayed requests to the broker's API handlers, and each
+ * {@link Question} to the function registered for it. Both come directly from this broker, or from another in an
+ * Envelope.
+ */
 public final class Reception {
     private final NetServer server;
     private final Envelopes envelopes;
@@ -45,7 +49,7 @@ public final class Reception {
         apis = handler;
     }
 
-    /** {@code work} may wait for the partition loops, but not for another broker. */
+    /** Registers the handler of a question. It may wait for the partition loops, but not for another broker. */
     public <Q, A> void answer(Question<Q, A> question, Function<Q, CompletableFuture<A>> work) {
         Check.that(
                 answerers.put(question.id(), new Answerer<>(question, work)) == null, "each question has its own id");

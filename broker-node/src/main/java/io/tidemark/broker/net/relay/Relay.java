@@ -23,8 +23,8 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Sends requests and questions to any broker, this one included. Answers of one broker keep their order, so each purpose
- * has a relay of its own. Thread-safe.
+ * Sends the requests of the console's users, and {@link Question}s, to the {@link Reception} of any broker, this one
+ * included. A slow answer delays the later ones of its connection, so each purpose has a relay of its own. Thread-safe.
  */
 public final class Relay {
     private final int brokerId;

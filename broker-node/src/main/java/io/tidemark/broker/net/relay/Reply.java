@@ -9,7 +9,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The answer of one broker, which may still be on its way. The thread that awaits it decodes it, not an event loop. */
+/**
+ * The future answer of one broker to a call of {@link Relay}. The thread that awaits it decodes it, not an event loop.
+ */
 public final class Reply<T> {
     private final int broker;
     private final long sentNanos = System.nanoTime();

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** The work for each data directory that one loop begins at the end of its turn. No directory waits for another (D1). */
+/**
+ * Collects the syncs and log creations that a {@link PartitionLoop} passes to disk threads at the end of its turn. Each
+ * data directory has its own queues, so that none waits for another (D1). Called on that loop only.
+ */
 final class DueWork {
     private record Of(LogDirectory directory, ArrayDeque<Runnable> syncs, LogCreations creations) implements Executor {
         @Override

@@ -12,7 +12,10 @@ public final class Slices {
     /** The most partitions that one request reads or writes in one turn. */
     public static final int ROWS = 256;
 
-    /** Fewer, because a marker costs several times as much as a batch. */
+    /**
+     * The most tasks in one turn. It is below {@link #ROWS}: a transaction marker costs several times as much as a
+     * batch.
+     */
     private static final int TASKS = 64;
 
     private final PartitionLoop loop;

@@ -6,8 +6,8 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * Writes and reads the tagged field in which a leader tells a follower outside the ISR how many bytes of its log follow the
- * answer (D13, FORMAT.md). Kafka's classes skip it, and so do brokers of earlier versions.
+ * Writes and reads the tagged field in which a leader tells a follower outside the ISR how many bytes of its log follow
+ * the answer (D13, FORMAT.md). Kafka's classes skip it, and so do brokers of earlier versions.
  */
 public final class BacklogField {
     private static final int TAG = 101;

@@ -12,8 +12,8 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * Makes the JDK choose {@link ScramServer} and {@link TokenServer} before Kafka's, for the logins that carry
- * {@link #KEY}. Any other server in the process keeps Kafka's.
+ * A security provider that makes the JDK choose the SASL servers {@link ScramServer} and {@link TokenServer} before
+ * Kafka's, for the logins that carry {@link #KEY}. Any other server in the process keeps Kafka's.
  */
 final class LoginProvider extends Provider {
     /** The key under which a login passes its {@link ScramUsers}. */
