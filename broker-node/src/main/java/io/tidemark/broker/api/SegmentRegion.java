@@ -6,7 +6,7 @@ import io.tidemark.broker.storage.log.FileSlice;
 import java.nio.channels.FileChannel;
 import java.util.List;
 
-/** Adapts a slice of a segment file to the network layer. */
+/** Adapts a slice of a segment file to the network layer, so that a fetch response sends its records from the file. */
 public record SegmentRegion(FileSlice slice) implements RegionSource {
     /** Takes over the caller's references to the slices, which must have no holes. */
     public static RegionRecords records(List<FileSlice> parts) {

@@ -19,7 +19,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** Checks changes of {@code cordoned.log.dirs}, and waits until they take effect (D10). */
+/**
+ * Checks a client's changes of {@code cordoned.log.dirs}, the directories that take no new replicas, and delays the
+ * response until the controllers know of them (D10).
+ */
 record Cordons(int brokerId, DiskConfig config, Supplier<ClusterImage> image, MetadataWaiter waiter) {
     private static final long PATIENCE_MS = 5_000;
 
@@ -50,8 +53,8 @@ record Cordons(int brokerId, DiskConfig config, Supplier<ClusterImage> image, Me
     }
 
     /**
-     * The controllers place replicas by the broker's report, which follows the setting. Runs {@code then} once they have
-     * it, so that the client's next request meets the cordon.
+     * The controllers place replicas by the broker's report, which follows the setting. Runs {@code then} once they
+     * have it, so that the client's next request meets the cordon.
      */
     void whenReported(Runnable then) {
         CompletableFuture<Void> reported = new CompletableFuture<>();

@@ -36,7 +36,10 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 
-/** Handles AlterReplicaLogDirs, and the orders about disks that {@link OwnResource} names. */
+/**
+ * Handles AlterReplicaLogDirs, and an operator's disk commands (orders): online, format, forget, drain and empty. These
+ * arrive as IncrementalAlterConfigs with a key of {@link OwnResource}. {@link DiskOrders} carries them out.
+ */
 public record DiskRequests(int brokerId, DiskConfig config, Supplier<ClusterImage> image, DiskOrders orders) {
     /** Shorter than the clients' usual timeout of a request. The order goes on. */
     private static final long PATIENCE_MS = 20_000;

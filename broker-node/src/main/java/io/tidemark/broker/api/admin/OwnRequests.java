@@ -48,7 +48,11 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Answers the requests that name one {@link OwnResource} and nothing else, and passes all others on. */
+/**
+ * Serves Tidemark's own commands for deleted topics and the balancer, for which Kafka has no API. They arrive as
+ * DescribeConfigs or IncrementalAlterConfigs of a single {@link OwnResource}. This class wraps the handlers of those
+ * two APIs, and passes all other requests on.
+ */
 record OwnRequests(
         Supplier<ClusterImage> image,
         QuorumRequest quorum,
@@ -59,6 +63,7 @@ record OwnRequests(
     /** A string of the protocol has at most 32,767 bytes. The JSON is ASCII. */
     private static final int VALUE_LENGTH = 30_000;
 
+    /** The most characters in the value of a command. */
     private static final int LONGEST_ORDER = 1_000;
     /** An obstacle that names a partition begins with it. */
     private static final Pattern PARTITION = Pattern.compile("^(?:deleted )?([\\w.-]+)-\\d+(?= )");

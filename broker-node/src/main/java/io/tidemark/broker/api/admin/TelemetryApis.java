@@ -24,7 +24,9 @@ import org.apache.kafka.server.metrics.ClientTelemetryExporterPlugin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells clients which metrics to push, and passes those to the operator's exporters, through Kafka's classes (KIP-714). */
+/**
+ * Tells clients which metrics to push, and passes those to the operator's exporters, through Kafka's classes (KIP-714).
+ */
 public final class TelemetryApis implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TelemetryApis.class);
 
@@ -37,7 +39,9 @@ public final class TelemetryApis implements AutoCloseable {
     /** Bounds the heap, since clients choose their ids. One that is dropped is taken as new with its next request. */
     private final Cache<String, Integer> clients;
 
+    /** The subscriptions as last passed to the manager, by name. */
     private Map<String, Map<String, String>> followed = Map.of();
+    /** The configurations of the last image, compared by identity. */
     private Object lastConfigs;
 
     public TelemetryApis(ClientTelemetryExporterPlugin exporters, int maxBytes) {
@@ -71,8 +75,7 @@ public final class TelemetryApis implements AutoCloseable {
         byte[] sent = Utils.toArray(request.data().metrics());
         request.data().setMetrics(ByteBuffer.wrap(sent));
         // The manager answers TELEMETRY_TOO_LARGE only by the size before unpacking, and otherwise INVALID_RECORD,
-        // after
-        // which a Java client never pushes again. So it gets bytes that are too large as they are.
+        // after which a Java client never pushes again. So it gets bytes that are too large as they are.
         request.data().setMetrics(ByteBuffer.wrap(isTooLargeUnpacked(request) ? new byte[maxBytes + 1] : sent));
         call.respond(manager.processPushTelemetryRequest(
                 request, context(call, request.data().clientInstanceId())));

@@ -18,7 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Decides what a client may see of deleted topics, and do with them (R7.85).
+ * Lists the deleted topics that a client may see, and checks its rights to restore or purge one (R7.85). {@link
+ * OwnRequests} calls it, and submits the resulting command to the controllers.
  *
  * @param offsetsMs how long the saved offsets stay after a restore
  */
@@ -63,8 +64,8 @@ record UndoAccess(long offsetsMs) {
     }
 
     /**
-     * True if the partition had an unclean election after the deletion. Elections have no time, but the deletion began a
-     * leader epoch, and a replica whose disk is gone begins anew in another directory at a known time.
+     * True if the partition had an unclean election after the deletion. Elections have no time, but the deletion began
+     * a leader epoch, and a replica whose disk is gone begins anew in another directory at a known time.
      */
     private static boolean lostSince(Deletion deletion, PartitionState state, ClusterImage image) {
         boolean begunAnew = state.replicas().stream()

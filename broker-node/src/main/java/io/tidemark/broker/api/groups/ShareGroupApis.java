@@ -59,7 +59,10 @@ public final class ShareGroupApis {
         OF_BROKERS.forEach(api -> apis.register(api, call -> handlers.state(call, states, listener)));
     }
 
-    /** Q2.8. Clients show a text of their own for that error, so the reason goes to the log. */
+    /**
+     * Refuses requests with UNSUPPORTED_VERSION while this broker serves no share groups (Q2.8). Clients show a text of
+     * their own for that error, so the reason goes to the log.
+     */
     private ApiHandler ifOffered(ApiHandler handler) {
         return call -> {
             String reason = shares.refusal();

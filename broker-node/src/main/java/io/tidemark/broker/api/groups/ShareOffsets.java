@@ -184,7 +184,10 @@ record ShareOffsets(GroupCalls calls, Supplier<ClusterImage> image) {
         });
     }
 
-    /** Q2.9: the coordinator answers UNKNOWN_TOPIC_OR_PARTITION for a restored topic that no member has read since. */
+    /**
+     * Deletes the group's states that were kept for a restore (Q2.9). The group coordinator answers
+     * UNKNOWN_TOPIC_OR_PARTITION for a restored topic that no member has read since.
+     */
     private CompletableFuture<DeleteShareGroupOffsetsResponseData> deleteKept(
             String group, DeleteShareGroupOffsetsResponseData done) {
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);

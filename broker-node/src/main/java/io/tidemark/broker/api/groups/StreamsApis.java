@@ -77,7 +77,7 @@ public final class StreamsApis {
                 result -> new StreamsGroupHeartbeatResponse(withTopics(call, result)));
     }
 
-    /** Q1.5: responds if this broker serves no streams groups. Clients show a text of their own for that error. */
+    /** Responds if this broker serves no streams groups (Q1.5). Clients show a text of their own for that error. */
     private boolean isRefused(Call call) {
         Optional<String> reason = groups.streamsRefusal();
         if (reason.isEmpty()) {
@@ -90,7 +90,7 @@ public final class StreamsApis {
         return true;
     }
 
-    /** Q1.3, Q1.4: starts to create the missing topics, and tells the client what has kept them from being created. */
+    /** Starts to create the missing topics, and tells the client what has kept them from being created (Q1.3, Q1.4). */
     private StreamsGroupHeartbeatResponseData withTopics(Call call, StreamsGroupHeartbeatResult result) {
         StreamsGroupHeartbeatResponseData response = result.data();
         if (result.creatableTopics().isEmpty()) {

@@ -16,7 +16,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Checks the topics that the topology of a streams group names (Q1.2, U3.5). */
+/**
+ * Checks the topics in the topology of a streams group for {@link StreamsApis}: their names must be legal and not
+ * internal, only one subtopology may read each, and the client needs DESCRIBE on all (Q1.2, U3.5).
+ */
 final class Topologies {
     static final String HIDDEN = "the client needs DESCRIBE on all topics of the topology";
 

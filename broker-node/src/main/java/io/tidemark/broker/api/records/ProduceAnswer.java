@@ -32,6 +32,7 @@ final class ProduceAnswer {
     private final Gather gather;
     private final Supplier<ClusterImage> image;
     private final long beganNanos = System.nanoTime();
+    /** True if a partition has answered NOT_LEADER_OR_FOLLOWER, so that the response names its leader. */
     private boolean misdirected;
     /** Other loops add to it too. It is an estimate, so a lost update does no harm. */
     private long validationNanos;
@@ -157,7 +158,7 @@ final class ProduceAnswer {
         for (ProduceResponseData.TopicProduceResponse topic : response.responses()) {
             for (ProduceResponseData.PartitionProduceResponse row : topic.partitionResponses()) {
                 if (row.errorCode() != Errors.NONE.code()) {
-                    // R5.2: the only way to report an error to a producer that does not wait for responses.
+                    // Only this reports an error to a producer that does not wait for responses (R5.2).
                     call.closeConnection("produce with acks=0 failed: " + Errors.forCode(row.errorCode()));
                     return;
                 }

@@ -21,7 +21,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ShareAcknowledgeResponse;
 import org.apache.kafka.common.requests.ShareFetchResponse;
 
-/** Collects the rows of the response to a ShareFetch or ShareAcknowledge request. It owns the records in them. */
+/**
+ * Builds the response to a ShareFetch or ShareAcknowledge request. A {@link ShareCall} fills in one row for each
+ * partition, on the session's loop. The answer owns the records in its rows.
+ */
 final class ShareAnswer {
     private final Map<ShareName, PartitionData> rows = new TreeMap<>();
     private int records;
@@ -91,7 +94,7 @@ final class ShareAnswer {
         return keyed;
     }
 
-    /** Q5.9: enters the leaders into the rows that were sent to the wrong broker, and returns their addresses. */
+    /** Enters the leaders into the rows that were sent to the wrong broker, and returns their addresses (Q5.9). */
     private List<Node> nameLeaders(ClusterView view) {
         Map<Integer, Node> leaders = new TreeMap<>();
         rows.forEach((name, row) -> {

@@ -20,8 +20,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Handles one request of a session until it is answered: passes on its acknowledgements, and looks at the ready
- * partitions one after the other while those are written (Q5.4, Q5.8). Used on the session's loop only.
+ * Handles one ShareFetch or ShareAcknowledge request until it is answered. It passes on the acknowledgements, and while
+ * those are written it looks at the session's ready partitions in turn (Q5.4, Q5.8). A look is one attempt to acquire
+ * records from one partition. Used on the session's loop only.
  */
 final class ShareCall {
     /** Clients repeat a request at once, so the same error again is answered only after this time. */
@@ -51,9 +52,13 @@ final class ShareCall {
     /** The acknowledgements that are not answered, and one more until all are passed on. */
     private int unanswered = 1;
 
+    /** True while the request may acquire more records. */
     private boolean fetching;
+    /** True while the request waits for records if no partition is ready. */
     private boolean waits;
+    /** True while a look is under way, or the next one is put off to let the loop do other work. */
     private boolean looking;
+    /** True inside the loop of {@link #advance}, which must not be entered again. */
     private boolean stepping;
     private boolean done;
 
@@ -117,7 +122,9 @@ final class ShareCall {
                         : topic -> rights.may(AclOperation.READ, ResourceType.TOPIC, topic.name()));
     }
 
-    /** Looks at a partition that has called. Returns false if this request cannot do that at once. */
+    /**
+     * Looks at a partition that may have records for the member. Returns false if this request cannot do so at once.
+     */
     boolean answerCall(ShareSession.Entry entry) {
         if (!call.rights().has(AclOperation.READ, ResourceType.GROUP, request.group)) {
             hurry(); // The right was removed during the wait. The next request is refused.
@@ -151,7 +158,7 @@ final class ShareCall {
         scarce.clear();
     }
 
-    /** Uses no recursion for outcomes that are known at once. */
+    /** Looks at the ready partitions, and responds when nothing is left to wait for. Never recurses. */
     void advance() {
         if (stepping || done) {
             return;

@@ -15,7 +15,8 @@ import org.apache.kafka.common.requests.ShareAcknowledgeResponse;
 import org.apache.kafka.common.requests.ShareFetchResponse;
 
 /**
- * Handles ShareFetch and ShareAcknowledge: finds the session of the request, and starts a {@link ShareCall} on its loop.
+ * Handles ShareFetch and ShareAcknowledge: finds the session of the request, and starts a {@link ShareCall} on its
+ * loop.
  *
  * @param maxBytes the broker's {@code fetch.max.bytes}
  */
@@ -96,7 +97,7 @@ public record ShareHandler(Queues queues, ShareSessions sessions, int maxBytes) 
         }
     }
 
-    /** Q5.1: the client would ask again at once. */
+    /** Delays the refusal of a session beyond the limits, because the client would retry at once (Q5.1). */
     private static void refuseLater(Call call, ShareRequest request, PartitionLoop home, String message) {
         home.at(
                 home.refreshTime().ms() + Math.min(LONGEST_REFUSAL_MS, request.fetch.maxWaitMs()),

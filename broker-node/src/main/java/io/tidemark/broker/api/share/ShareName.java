@@ -8,7 +8,10 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A partition as a request names it. It need not exist. */
+/**
+ * A topic id and partition as a ShareFetch or ShareAcknowledge request names them; the key of rows and of a session's
+ * entries. The partition need not exist: {@link #refusal} checks that.
+ */
 record ShareName(Uuid topic, int partition) implements Comparable<ShareName> {
     static ShareName of(PartitionId id) {
         return new ShareName(KafkaIds.uuid(id.topicId()), id.partition());
@@ -19,7 +22,7 @@ record ShareName(Uuid topic, int partition) implements Comparable<ShareName> {
         return new PartitionId(KafkaIds.topicId(topic), partition);
     }
 
-    /** Q5.10: returns NONE if the partition exists and the client may read it. */
+    /** Returns NONE if the partition exists and the client may read it (Q5.10). */
     Errors refusal(ClusterImage image, Predicate<TopicState> mayRead) {
         TopicState known = image.topic(KafkaIds.topicId(topic));
         if (known == null) {

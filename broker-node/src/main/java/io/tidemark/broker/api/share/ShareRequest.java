@@ -42,8 +42,10 @@ final class ShareRequest {
     /** Sorted, because a client could choose keys that collide in a hash table (X22). */
     final Map<ShareName, Row> rows = new TreeMap<>();
 
+    /** The partitions that the client removes from its session. */
     final List<ShareName> forgotten = new ArrayList<>();
     private final boolean renews;
+    /** The number of acknowledged ranges in all rows. */
     private int ranges;
 
     private ShareRequest(String group, String member, int epoch, boolean renews, ShareFetchRequestData fetch) {

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The partitions that one member fetches from this broker (Q5.1). A fetch looks only at those that are ready; the others
- * wait in their partitions' lines. Used on the loop of the connection that opened it, except as a {@link MemberSlot.Owner}.
+ * A share session: the partitions that one member fetches from this broker (Q5.1). A fetch looks for records only in
+ * those that are ready. At each of the others the session's {@link MemberSlot}, or seat, waits to be notified. Used on
+ * the loop of the connection that opened it, except as a {@link MemberSlot.Owner}.
  */
 final class ShareSession implements MemberSlot.Owner {
     /** One partition of the session. */
@@ -40,10 +41,10 @@ final class ShareSession implements MemberSlot.Owner {
     private final long connection;
     private final Map<ShareName, Entry> entries = new TreeMap<>();
 
-    /** Q5.4: one that has had records goes to the end. */
+    /** The partitions that may have records or an error. One that has had records goes to the end (Q5.4). */
     private final Set<Entry> ready = new LinkedHashSet<>();
 
-    /** Those that are new or had an error. Each gets a row, also without records, once it is served. */
+    /** The partitions that are new or had an error. Each gets a row, also without records, once it is served. */
     private final Set<Entry> unreported = new LinkedHashSet<>();
 
     private int nextEpoch = 1;
@@ -207,13 +208,14 @@ final class ShareSession implements MemberSlot.Owner {
         }
     }
 
-    /** Q5.2: ends the wait of the current fetch. */
+    /** Ends the wait of the current fetch (Q5.2). */
     void hurry() {
         if (current != null) {
             current.hurry();
         }
     }
 
+    /** @param last true if no newer session of the member has replaced this one, so that its records are released */
     void end(boolean last) {
         givesBack = last;
         over = true;

@@ -16,6 +16,7 @@ final class ChangingDefaults extends AbstractConfig {
     private static final String INTERVAL = "assignment.interval.ms";
 
     private volatile Map<String, Object> changed = Map.of();
+    /** The configurations of the last image, compared by identity. */
     private Object followed;
 
     ChangingDefaults(ConfigDef keys, Map<String, String> given) {

@@ -21,8 +21,9 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Reads the offsets of all groups that this broker coordinates. Blocks; one thread at a time. After a failed write, Kafka's
- * coordinator lists the entries that it has reverted twice, so repetitions are dropped.
+ * Reads the offsets of all groups that this broker coordinates, for the measurement of their lag. Blocks; one thread at
+ * a time. After a failed write, Kafka's coordinator lists the entries that it has reverted twice, so repetitions are
+ * dropped.
  */
 public final class CommittedOffsets {
     private static final long PATIENCE_MS = 5_000;

@@ -10,11 +10,14 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the records of one load to the group coordinator, without the offsets of deleted topics (B23). */
+/**
+ * Passes the records of one load of a {@code __consumer_offsets} partition to the group coordinator, without the
+ * offsets of deleted topics (B23). If such a topic can be restored, its offsets are saved in the metadata.
+ */
 final class GroupReplay implements CoordinatorKind.Replay {
     private static final Logger LOG = LoggerFactory.getLogger(GroupReplay.class);
 
-    /** Q1.9: Kafka's coordinator has no exception of its own for a record of another kind of group. */
+    /** Kafka's coordinator has no exception of its own for a record of another kind of group (Q1.9). */
     private static final Pattern OTHER_KIND = Pattern.compile("is not a (consumer|streams|share) group\\.?$");
 
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();

@@ -51,7 +51,9 @@ import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
 
-/** The entry point to groups for the rest of the broker: runs Kafka's group coordinator on {@code __consumer_offsets}. */
+/**
+ * The entry point to groups for the rest of the broker: runs Kafka's group coordinator on {@code __consumer_offsets}.
+ */
 public final class Groups implements AutoCloseable {
     static final String TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
 
@@ -132,7 +134,7 @@ public final class Groups implements AutoCloseable {
         return new KeptShareStates(image, services.shareStates());
     }
 
-    /** True while the coordinator works off a deletion or a restore under that name. Its offsets must wait (R7.86). */
+    /** True while the coordinator applies a deletion or a restore under that name. Its offsets must wait (R7.86). */
     public boolean isSettling(String topic) {
         ClusterImage told = hosted.told();
         ClusterImage now = image.get();
@@ -183,8 +185,8 @@ public final class Groups implements AutoCloseable {
     }
 
     /**
-     * T5.2: ends the offset commits of a transaction in one partition, and writes its marker. {@code then} receives NONE
-     * when the offsets are visible and the marker is replicated, otherwise an error on which the sender retries.
+     * Ends the offset commits of a transaction in one partition, and writes its marker (T5.2). {@code then} receives
+     * NONE when the offsets are visible and the marker is replicated, otherwise an error on which the sender retries.
      */
     public void endTransaction(int partition, Marker marker, Consumer<ErrorCode> then) {
         GroupCoordinator running = coordinator().orElse(null);
@@ -203,7 +205,7 @@ public final class Groups implements AutoCloseable {
                         then.accept(failure == null ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
 
-    /** T5.6: true if an old client may have abandoned this offset commit, and gone on to its next transaction. */
+    /** True if an old client may have abandoned this offset commit, and gone on to its next transaction (T5.6). */
     public boolean isLateOffsetCommit(String groupId, Producer producer, long connection) {
         OffsetCommitOrder order = partitionOf(groupId)
                 .map(partition -> commitOrders.get(partition.id().partition()))

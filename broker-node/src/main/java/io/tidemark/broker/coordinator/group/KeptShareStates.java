@@ -20,9 +20,9 @@ import org.apache.kafka.server.share.persister.ReadShareGroupStateSummaryParamet
 import org.apache.kafka.server.share.persister.TopicData;
 
 /**
- * Deletes the states that share groups have in deleted and restored topics (Q2.9). The share coordinator keeps these for
- * a restore, but the group coordinator forgets a topic at its deletion, and so does not delete them with their group.
- * Thread-safe.
+ * Deletes the states that share groups have in deleted and restored topics (Q2.9). The share coordinator keeps these
+ * for a restore, but the group coordinator forgets a topic at its deletion, and so does not delete them with their
+ * group. Thread-safe.
  */
 public record KeptShareStates(Supplier<ClusterImage> image, Persister persister) {
     /** False if no group can have such a state. */

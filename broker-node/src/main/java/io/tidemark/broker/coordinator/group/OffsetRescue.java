@@ -37,7 +37,11 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries offsets from a running coordinator into the metadata at a deletion, and back at a restore (R7.86). Blocks. */
+/**
+ * Copies the committed offsets of a deleted topic into the metadata before Kafka's group coordinator drops them, and
+ * commits them again after a restore (R7.86). {@link Groups} calls it on the thread that passes images to the
+ * coordinator. Blocks.
+ */
 record OffsetRescue(
         int brokerId,
         GroupCoordinator coordinator,
@@ -51,7 +55,10 @@ record OffsetRescue(
     private static final long RETRY_MS = 50;
     private static final int GROUPS_AT_A_TIME = 100;
 
-    /** Returns the topics that one image shows under a name which they lack in the other. {@code newer} is one of the two. */
+    /**
+     * Returns the topics that one image shows under a name which they lack in the other. {@code newer} is one of the
+     * two.
+     */
     static List<TopicState> onlyIn(ClusterImage one, ClusterImage other, ClusterImage newer) {
         return one.undo() == other.undo()
                 ? List.of()
@@ -127,8 +134,8 @@ record OffsetRescue(
     }
 
     /**
-     * Commits the saved offsets, so that tools list a group which has expired meanwhile. A group with members refuses that,
-     * and reads them from the metadata. No client can commit for the topic until this returns.
+     * Commits the saved offsets, so that tools list a group which has expired meanwhile. A group with members refuses
+     * that, and reads them from the metadata. No client can commit for the topic until this returns.
      */
     void giveBack(TopicState topic, ClusterImage newer) {
         List<String> groups = newer.undo().offsets(topic.id()).stream()

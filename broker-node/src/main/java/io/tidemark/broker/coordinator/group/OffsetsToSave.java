@@ -24,13 +24,19 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 
-/** Collects, during one load, the offsets that were committed under a name which their topic has lost. Not thread-safe. */
+/**
+ * Collects the committed offsets of deleted topics, and of topics restored under another name, while a partition of
+ * {@code __consumer_offsets} is loaded. {@link GroupReplay} then saves them in the metadata, because the previous
+ * coordinator may not have done so. Not thread-safe.
+ */
 final class OffsetsToSave {
     private record Found(TopicId topic, SavedOffset offset) {}
 
     private final Supplier<ClusterImage> image;
     private final Map<OffsetCommitKey, Map<TopicId, SavedOffset>> committed = new HashMap<>();
+    /** The offsets of open transactions, by producer id. */
     private final Table<Long, OffsetCommitKey, Found> pending = HashBasedTable.create();
+    /** The state from which {@link #byName} was built. */
     private UndoState indexed;
     /** The oldest first. */
     private ListMultimap<String, Deletion> byName;
@@ -69,7 +75,9 @@ final class OffsetsToSave {
         }
     }
 
-    /** The offsets of transactions have no topic id: they belong to the first topic of that name that was deleted later. */
+    /**
+     * The offsets of transactions have no topic id: they belong to the first topic of that name that was deleted later.
+     */
     private Deletion deletionOf(String name, OffsetCommitValue value) {
         ClusterImage now = image.get();
         if (indexed != now.undo()) {

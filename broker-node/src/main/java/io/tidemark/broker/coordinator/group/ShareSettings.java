@@ -58,7 +58,7 @@ public final class ShareSettings {
         return version;
     }
 
-    /** Q2.8: says why this broker serves no share groups at that metadata level; null if it does. */
+    /** Says why this broker serves no share groups at that metadata level; null if it does (Q2.8). */
     public String refusal(int level) {
         return version == 0
                 ? "share groups are turned off: remove " + VERSION + "=0 from the brokers' files"
@@ -85,7 +85,7 @@ public final class ShareSettings {
         return parsed.getBoolean("errors.deadletterqueue.auto.create.topics.enable");
     }
 
-    /** Q3.2: unless it has keys of its own, the topic is laid out like that of the offsets, which fits the cluster. */
+    /** Unless it has keys of its own, the topic is laid out like that of the offsets, which fits the cluster (Q3.2). */
     public QuorumCommand.NewTopic stateTopic() {
         Set<String> given = parsed.originals().keySet();
         int partitions = parsed.getInt(given.contains(PARTITIONS) ? PARTITIONS : "offsets.topic.num.partitions");

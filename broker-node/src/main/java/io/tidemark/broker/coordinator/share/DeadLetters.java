@@ -22,8 +22,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ProduceRequest;
 
 /**
- * Writes the dead letters of one share partition with acks=all (Q6.6). They go through a Produce request also if this
- * broker leads their partition, so that all rules of the topic apply. Called on the partition loop only.
+ * Writes the dead letters of one share partition for its {@link ShareHost}: records in the group's dead-letter topic
+ * that report rejected records and those at the delivery limit (Q6.6). They go through a Produce request with acks=all
+ * also if this broker leads their partition, so that all rules of the topic apply. Called on the partition loop only.
  */
 public final class DeadLetters {
     private static final String ENABLE = "errors.deadletterqueue.group.enable";

@@ -43,7 +43,9 @@ import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
  * request while the state's coordinator moves or loads. May be called on any thread.
  */
 public final class GroupPersister implements Persister {
-    /** The start offset with which an administrator removes a stored one. The coordinator uses -1 for a new partition. */
+    /**
+     * The start offset with which an administrator removes a stored one. The coordinator uses -1 for a new partition.
+     */
     public static final long NO_START = -2;
 
     /** State epochs count seconds from here. */
@@ -118,8 +120,9 @@ public final class GroupPersister implements Persister {
     }
 
     /**
-     * Q3.10: the coordinator offers the group's epoch, which starts again with a deleted group, and so would not fence a
-     * leader that still has the old state. It also repeats the first initialization, which must not erase any progress.
+     * Initializes a state with an epoch above the stored one (Q3.10). The coordinator offers the group's epoch, which
+     * starts again with a deleted group, and so would not fence a leader that still has the old state. It also repeats
+     * the first initialization, which must not erase any progress.
      */
     private static Step initialize(StateKey key, PartitionStateData asked, int leastEpoch) {
         return new Step(key.summary(), outcome -> {

@@ -23,7 +23,10 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** Builds one batch of dead letters, in Kafka's format, for as many of the first records of some runs as fit (Q6.6). */
+/**
+ * Builds one record batch for a group's dead-letter topic, in Kafka's format (Q6.6). It has one letter for each record
+ * of the given ranges, from the first on, as far as they fit. {@link DeadLetters} fills it on a reader thread.
+ */
 final class LetterBatch {
     /** No further letter is added to a batch of this size. */
     static final int USUAL_BYTES = 1 << 20;
@@ -37,6 +40,7 @@ final class LetterBatch {
     private final long nowMs = System.currentTimeMillis();
     private final List<SimpleRecord> letters = new ArrayList<>();
     private long bytes = BatchHeader.SIZE;
+    /** The position in {@link #runs} of the range that is being added. */
     private int index;
     private long next;
     private boolean full;

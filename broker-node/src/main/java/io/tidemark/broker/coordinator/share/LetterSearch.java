@@ -44,6 +44,7 @@ public final class LetterSearch {
     // The partitions to ask about, by group. Used on the loop only.
     private final SetMultimap<String, PartitionId> due = LinkedHashMultimap.create();
     private final SetMultimap<String, PartitionId> failed = LinkedHashMultimap.create();
+    /** The number of unanswered requests. */
     private int underWay;
 
     public LetterSearch(Queues queues, ShareStates states, GroupConfigs configs) {

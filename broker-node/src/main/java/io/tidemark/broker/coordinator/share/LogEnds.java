@@ -17,7 +17,10 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 
-/** Asks the leaders of partitions for their log end offsets, for the lag of a share group (Q2.5). */
+/**
+ * Asks the leaders of partitions for their log end offsets, for the lag of a share group (Q2.5). Kafka's group
+ * coordinator calls it; the ListOffsets requests go out on the first partition loop.
+ */
 public record LogEnds(ShareContext context) implements PartitionMetadataClient {
     private static final short VERSION = 9;
 

@@ -9,8 +9,9 @@ import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 
 /**
- * The place of one share session at one partition. A seat that has got nothing waits in the partition's line, and costs
- * nothing until it is called.
+ * Links one share session to one partition, which may run on different loops. The session passes its slot, also called
+ * a seat, to {@link Queues} to acquire records. A slot that has got none waits in the partition's line of members, and
+ * costs nothing until the partition calls its {@link Owner}.
  */
 public final class MemberSlot {
     /** A share session. Its methods may be called on any thread. */
@@ -24,7 +25,7 @@ public final class MemberSlot {
 
         boolean isOver();
 
-        /** Q4.11: true if the session is over, and no other of its member has taken its place. */
+        /** True if the session is over, and no other of its member has taken its place (Q4.11). */
         boolean givesBack();
 
         /**
@@ -34,7 +35,12 @@ public final class MemberSlot {
         void called(MemberSlot seat);
     }
 
-    /** @param minBytes fewer new bytes at the end of the log are left there */
+    /**
+     * A request for records from one partition.
+     *
+     * @param minBytes fewer new bytes at the end of the log are left there
+     * @param allowance the client's quotas, which are charged for the time of the read
+     */
     public record Order(Demand demand, int maxBytes, int minBytes, Allowance allowance) {}
 
     /**
@@ -57,7 +63,7 @@ public final class MemberSlot {
     /** True while the seat may get records. Written on the partition loop only. */
     private volatile boolean admitted;
 
-    /** Used on the partition loop only. */
+    /** True from {@link #dismiss} until the next order has got its error. Used on the partition loop only. */
     private boolean dismissed;
 
     public MemberSlot(Owner owner, PartitionId partition) {
@@ -86,7 +92,9 @@ public final class MemberSlot {
         admitted = true;
     }
 
-    /** Q3.7: the share partition has ended. The next order gets an error, and the one after it loads the state again. */
+    /**
+     * The share partition has ended (Q3.7). The next order gets an error, and the one after it loads the state again.
+     */
     void dismiss() {
         admitted = false;
         dismissed = true;

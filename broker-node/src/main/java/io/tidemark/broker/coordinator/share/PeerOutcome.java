@@ -7,7 +7,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * The outcome of a request to a broker.
+ * The outcome of a request sent through {@link SharePeers} or {@link ShareStates}, reduced to one error, so that
+ * callers treat a failed connection and an error in the response alike.
  *
  * @param error one of the errors in the response; NONE if it has none
  * @param response null if there is none

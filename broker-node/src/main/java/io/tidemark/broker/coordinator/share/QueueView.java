@@ -20,6 +20,7 @@ import java.util.function.Predicate;
  * @param holders the one with the oldest lock first
  * @param lastWriteAgoMs -1 if this leader has not written the state
  * @param problem the reason why the state or a dead letter cannot be read or written; null if there is none
+ * @param end no record from this offset on was handed out, as far as this leader knows
  */
 public record QueueView(
         String group,

@@ -19,8 +19,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The entry point to the share partitions that this broker leads. May be called on any thread, unless a method says
- * otherwise; callbacks run once, on the loop of the partition.
+ * The entry point to the share partitions (queues) that this broker leads. It passes a session's fetches and
+ * acknowledgements to the {@link ShareHost} of the group and partition, which it creates on demand. A seat is a
+ * session's {@link MemberSlot}. May be called on any thread, unless a method says otherwise; callbacks run once, on the
+ * loop of the partition.
  */
 public final class Queues {
     private final ShareContext context;
@@ -32,6 +34,7 @@ public final class Queues {
     private final List<Map<String, Map<PartitionId, ShareHost>>> hosts = new ArrayList<>();
 
     private volatile boolean used;
+    /** The configurations of the last image, compared by identity. Used by {@link #published} only. */
     private Object lastConfigs;
 
     public Queues(ShareContext context, ShareStates states, GroupConfigs configs) {
@@ -107,7 +110,7 @@ public final class Queues {
     }
 
     /**
-     * Q6.7: has the pending dead letters of a group written, whether it has members or not.
+     * Has the pending dead letters of a group written, whether it has members or not (Q6.7).
      *
      * @param led the partition in an image in which this broker leads it
      * @param start the stored start offset of the group

@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The batches of one read, and the offsets in them that have records for a share group: not markers, not aborted records
- * (Q5.6), and not those that compaction has removed (Q4.13). Checksums are verified here, because Kafka's client rejects
- * the records of a damaged batch for good.
+ * The batches of one read, and the offsets in them that have records for a share group: not markers, not aborted
+ * records (Q5.6), and not those that compaction has removed (Q4.13). Checksums are verified here, because Kafka's
+ * client rejects the records of a damaged batch for good.
  */
 final class ReadBatches {
     private final FileSlice slice;
@@ -38,7 +38,8 @@ final class ReadBatches {
     }
 
     /**
-     * Reads batches until {@code wanted} records lie at or above {@code newFrom}. Returns false if the first is damaged.
+     * Reads batches until {@code wanted} records lie at or above {@code newFrom}. Returns false if the first is
+     * damaged.
      *
      * @param completeFrom only below this offset may a read begin later than it was asked to
      */
@@ -111,7 +112,7 @@ final class ReadBatches {
         return bytes / Math.max(1, records) + 1;
     }
 
-    /** Q5.7: returns new slices with the batches that have acquired records. A marker between them saves a slice. */
+    /** Returns new slices with the batches that have acquired records (Q5.7). A marker between them saves a slice. */
     List<FileSlice> cut(List<Run> acquired) {
         List<SliceBatches.Placed> sent = new ArrayList<>();
         int range = 0;

@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Hands out the records of a loaded share partition, to one seat at a time: calls the next in line (Q5.8), reads the log
- * for it, and lets the core choose. Called on the partition loop only.
+ * Hands out the records of a loaded share partition for its {@link ShareHost}, to one {@link MemberSlot} (seat) at a
+ * time: notifies the next waiting member (Q5.8), reads the log for it, and lets the {@link SharedPartition} choose the
+ * records. Called on the partition loop only.
  */
 final class RecordDispatcher {
     private static final int LEAST_READ_BYTES = 64 << 10;
@@ -35,6 +36,7 @@ final class RecordDispatcher {
     private MemberSlot called;
 
     private boolean reading;
+    /** An estimate from the last read, which sizes the next one. */
     private long bytesPerRecord = 1 << 10;
 
     /**
@@ -98,6 +100,7 @@ final class RecordDispatcher {
         private final boolean committed;
         private final Span offer;
         private final long wanted;
+        /** The records from this offset on are new, not redeliveries. */
         private final long newFrom = core.end();
         private final long begunMs = place.loop().now().ms();
 

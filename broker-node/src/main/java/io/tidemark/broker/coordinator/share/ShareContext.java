@@ -20,7 +20,7 @@ public record ShareContext(
         Partitions partitions,
         QuorumPort quorum,
         SharePeers peers) {
-    /** Q2.8: says why this broker serves no share groups now; null if it does. */
+    /** Says why this broker serves no share groups now; null if it does (Q2.8). */
     public String refusal() {
         return settings.refusal(image.get().level());
     }

@@ -5,7 +5,10 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the work of share groups since the broker started (Q6.2). Thread-safe. */
+/**
+ * Counts the acknowledged records and dead letters of all share groups since the broker started, and keeps the
+ * durations of the last load and acquisition, for the metrics (Q6.2). Thread-safe.
+ */
 public final class ShareCounts {
     private final Map<Acknowledgement.Verdict, LongAdder> acknowledged = new EnumMap<>(Acknowledgement.Verdict.class);
     private final LongAdder letters = new LongAdder();

@@ -24,17 +24,17 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Runs one {@link SharedPartition} on the loop of its partition: loads it, passes it events, and carries out its effects.
- * It ends with this broker's leadership (Q3.11) or the state epoch, or when it has no seat left and all is
- * stored.
+ * Runs one {@link SharedPartition} on the loop of its partition: loads it, passes it events, and carries out its
+ * effects. {@link Queues} creates it. It ends with this broker's leadership (Q3.11) or the state epoch, or when all is
+ * stored and no session has a seat ({@link MemberSlot}) here.
  *
- * <p>Q3.9: a new seat is admitted only after another read of the stored state. The offsets of a group without members
- * may have been altered or deleted, and nobody tells the leader.
+ * <p>A new seat is admitted only after another read of the stored state (Q3.9). The offsets of a group without members
+ * may have been altered or deleted, and the leader is not notified of that.
  */
 final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     private static final long LONGEST_LOAD_WAIT_MS = 2_000;
 
-    /** The coordinator answers INVALID_REQUEST if the state was deleted. */
+    /** The errors that end a loaded share partition. The coordinator answers INVALID_REQUEST for a deleted state. */
     private static final Set<Errors> FENCES =
             EnumSet.of(Errors.FENCED_LEADER_EPOCH, Errors.FENCED_STATE_EPOCH, Errors.INVALID_REQUEST);
 
@@ -47,6 +47,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     private final long startedMs;
     private final Attempts loads = new Attempts(LONGEST_LOAD_WAIT_MS);
     private final Map<String, MemberSlot> seats = new HashMap<>();
+    /** The callbacks of unanswered acknowledgements, by token. */
     private final Map<Long, BiConsumer<ErrorCode, String>> acknowledgements = new HashMap<>();
 
     // Both are null until the state is loaded.
@@ -54,13 +55,14 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     private RecordDispatcher dealer;
 
     private int stateEpoch;
+    /** The token under which this host watches the partition for changes. */
     private long watch;
     private boolean loadWanted;
 
     /** True if the coordinator has no state. Fetches get Kafka's error then, and only they cause another load. */
     private boolean stateless;
 
-    /** Q6.7: true if the first load must end although there is no seat. */
+    /** True if the first load must end although there is no seat (Q6.7). */
     private boolean seeksLetters;
 
     /** The seats that the load under way admits, and the start offset that was stored when it began. */
@@ -71,7 +73,9 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     /** The reason why the last load or write failed; null if it did not. */
     private String problem;
 
+    /** The monotonic time of the last successful write; -1 before the first. */
     private long lastWriteMs = -1;
+    /** True while a {@link #look} is scheduled for the end of the loop's turn. */
     private boolean lookAsked;
     private boolean ended;
 
@@ -92,7 +96,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         place.partition().coordinator().addLastingListener(place.epoch(), this);
     }
 
-    /** Q6.7: loads the state without a seat. This host then stays until the pending letters are written. */
+    /** Loads the state without a seat (Q6.7). This host then stays until the pending letters are written. */
     void takeUpLetters() {
         if (core == null) {
             seeksLetters = true;

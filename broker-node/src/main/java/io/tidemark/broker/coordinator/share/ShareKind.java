@@ -21,7 +21,10 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
 
-/** Builds Kafka's share coordinator, and passes it records, elections and metadata. */
+/**
+ * Adapts Kafka's share coordinator to {@code HostedCoordinator}: builds it, and passes it the records of {@code
+ * __share_group_state}, elections and metadata.
+ */
 record ShareKind(int brokerId, ShareCoordinatorConfig config) implements CoordinatorKind<ShareCoordinator> {
     @Override
     public String topic() {

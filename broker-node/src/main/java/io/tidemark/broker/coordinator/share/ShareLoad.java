@@ -13,7 +13,10 @@ import org.apache.kafka.coordinator.group.ShareGroupAutoOffsetResetStrategy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One attempt to read the stored state of a share partition (Q3.7), and to find where a new group begins (Q4.14). */
+/**
+ * One attempt to read the stored state of a share partition (Q3.7), and to find where a new group begins (Q4.14).
+ * {@link ShareHost} starts it on the partition loop, and retries with a new one.
+ */
 final class ShareLoad {
     private static final Logger LOG = LoggerFactory.getLogger(ShareLoad.class);
 
@@ -101,7 +104,10 @@ final class ShareLoad {
         }
     }
 
-    /** Q4.16. A log that may still give way to a longer one says nothing about the state (B26). */
+    /**
+     * Resets a stored state that is ahead of the log to its start offset, or to {@code end} if that is lower (Q4.16). A
+     * log that may still give way to a longer one says nothing about the state (B26).
+     */
     private void rewind(long end) {
         if (place.partition().replica().mayGiveWay()) {
             receiver.notLoaded(Errors.NONE, "it is ahead of this log, and a longer log may still take over");

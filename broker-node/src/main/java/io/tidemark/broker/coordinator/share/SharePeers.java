@@ -16,8 +16,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 
-/** Sends the requests of share groups to brokers. Responses keep their order, so each purpose has its own connections. */
+/**
+ * Sends the requests that share groups need between brokers: about stored states, log end offsets and dead letters.
+ * Responses keep their order on a connection, so each loop has separate connections for each purpose.
+ */
 public final class SharePeers {
+    /** The purpose of a connection. A slow request delays only those of its own lane. */
     enum Lane {
         STATE,
         ADMINISTRATION,

@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
- * One group's access to one partition and to its stored state, while this broker leads without a break (Q3.11). Used on
- * the partition loop only.
+ * Gives a {@link ShareHost} and the classes that work for it access to the partition's log, the group's settings and
+ * the stored state. It is valid while this broker leads without a break (Q3.11). Used on the partition loop only.
  *
  * @param epoch the leader epoch in which the access began. All requests about the state name it: it is above those of
  *     all earlier leaders, and below those of all later ones
@@ -31,12 +31,12 @@ record SharePlace(
     /** The log is read in whichever leader epoch the partition has by then. */
     static final int CURRENT_EPOCH = -1;
 
-    /** Q4.15. */
+    /** Reads the group's configuration at each use, so that a change applies at once (Q4.15). */
     QueueSettings settings() {
         return QueueSettings.of(configs.of(key.group()), context.settings());
     }
 
-    /** Q5.6: the group reads below this offset. */
+    /** The group reads below this offset (Q5.6). */
     long visibleEnd(QueueSettings settings) {
         return settings.committed()
                 ? partition.stableOffset()

@@ -28,8 +28,8 @@ import org.apache.kafka.coordinator.share.ShareCoordinator;
 import org.apache.kafka.server.share.SharePartitionKey;
 
 /**
- * Leads to the stored state of share partitions (Q3.4): directly to this broker's share coordinator, and to the others
- * over the network.
+ * Runs this broker's share coordinator, and routes each request about the stored state of a share partition to the
+ * coordinator that has it: directly to the local one, and to the others over the network (Q3.4).
  */
 public final class ShareStates {
     private final ShareContext context;
@@ -52,7 +52,9 @@ public final class ShareStates {
         return hosted;
     }
 
-    /** Q2.6: the partition that stores a key of FindCoordinator. Throws IllegalArgumentException for a malformed key. */
+    /**
+     * The partition that stores a key of FindCoordinator (Q2.6). Throws IllegalArgumentException for a malformed key.
+     */
     public Optional<PartitionState> partitionOf(String key) {
         int hash = SharePartitionKey.getInstance(key).asCoordinatorKey().hashCode();
         return context.refusal() == null ? hosted.partitionOf(hash) : Optional.empty();

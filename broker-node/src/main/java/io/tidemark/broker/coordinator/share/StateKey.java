@@ -23,7 +23,8 @@ import org.apache.kafka.common.requests.WriteShareGroupStateRequest;
 import org.apache.kafka.server.share.SharePartitionKey;
 
 /**
- * Names the state of one share partition, and builds the requests about it.
+ * The key under which the share coordinator stores the state of one group for one partition. It builds the requests
+ * that initialize, read, write and delete that state, for {@link ShareStates} to send.
  *
  * @param hash chooses the partition of {@code __share_group_state}, as in Kafka
  */

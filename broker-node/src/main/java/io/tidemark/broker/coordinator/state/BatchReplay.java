@@ -14,8 +14,8 @@ public abstract class BatchReplay {
     }
 
     /**
-     * Replays whole batches, from the one that contains {@link #next} on. Returns false at a damaged batch: reads near the
-     * end of a log are not verified. Throws a RuntimeException at a record that cannot be understood.
+     * Replays whole batches, from the one that contains {@link #next} on. Returns false at a damaged batch: reads near
+     * the end of a log are not verified. Throws a RuntimeException at a record that cannot be understood.
      */
     public final boolean replay(ByteBuffer batches, long logStart) throws IOException {
         next = Math.max(next, logStart);

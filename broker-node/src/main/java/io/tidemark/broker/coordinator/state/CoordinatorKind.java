@@ -36,7 +36,9 @@ public interface CoordinatorKind<C> {
 
     Replay replay(TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback);
 
-    /** Called when a leader epoch of this broker begins or ends. Within one epoch a failed load repeats the election. */
+    /**
+     * Called when a leader epoch of this broker begins or ends. Within one epoch a failed load repeats the election.
+     */
     default void leads(int partition, boolean leads) {}
 
     void elect(C coordinator, int partition, int leaderEpoch);
@@ -49,7 +51,11 @@ public interface CoordinatorKind<C> {
         return false;
     }
 
-    /** Saves what {@link #tell} is about to remove. May block. Returns false if only a new load can save it. */
+    /**
+     * Saves the state that {@link #tell} is about to remove. May block. Returns false if only a new load can save it.
+     *
+     * @param told the last image that the coordinator has applied
+     */
     default boolean beforeTelling(C coordinator, ClusterImage told, ClusterImage newer) {
         return true;
     }
@@ -57,7 +63,7 @@ public interface CoordinatorKind<C> {
     /** May block. */
     default void afterTelling(C coordinator, ClusterImage told, ClusterImage newer) {}
 
-    /** May block until the coordinator has removed the state of deleted topics. */
+    /** Passes new metadata to the coordinator. May block until that has removed the state of deleted topics. */
     void tell(C coordinator, MetadataDelta delta, MetadataImage image);
 
     void stop(C coordinator);

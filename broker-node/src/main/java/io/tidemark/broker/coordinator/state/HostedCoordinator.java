@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one of Kafka's coordinators on this broker. The coordinator starts when its topic exists, because it cannot change
- * its number of partitions later; if the topic returns with another number, a new coordinator starts. It is notified of
- * every election and resignation, in the order of the metadata.
+ * Runs one of Kafka's coordinators on this broker. The coordinator starts when its topic exists, because it cannot
+ * change its number of partitions later; if the topic returns with another number, a new coordinator starts. It is
+ * notified of every election and resignation, in the order of the metadata.
  */
 public final class HostedCoordinator<C> implements AutoCloseable {
     /** From this version of TxnOffsetCommit on, the coordinator adds its partition to the transaction (T5.1). */
@@ -43,6 +43,7 @@ public final class HostedCoordinator<C> implements AutoCloseable {
     private final AtomicReference<ClusterImage> untold = new AtomicReference<>();
 
     private final KafkaImage metadata;
+    /** The last image that the coordinator has applied. */
     private volatile ClusterImage told = ClusterImage.EMPTY;
     private volatile Elections elections;
     private volatile C coordinator;
@@ -51,6 +52,7 @@ public final class HostedCoordinator<C> implements AutoCloseable {
     /** The last published state of the topic. Used on the thread that publishes the metadata only. */
     private TopicState known;
 
+    /** The leader epoch of each partition of the topic that this broker leads. */
     private final Map<Integer, Integer> elected = new HashMap<>();
 
     /** The number of partitions over which the coordinator spreads its state. */
@@ -89,7 +91,7 @@ public final class HostedCoordinator<C> implements AutoCloseable {
         return Optional.ofNullable(coordinator);
     }
 
-    /** The last image that the coordinator has worked off. */
+    /** Returns the last image that the coordinator has applied. */
     public ClusterImage told() {
         return told;
     }

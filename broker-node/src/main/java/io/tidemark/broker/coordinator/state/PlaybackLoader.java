@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads one of Kafka's coordinators from its partition: all records from the log start offset to the log end offset that
- * the log had when this broker became the leader. It first waits until all of them are committed, and until no longer
- * log can take over (B26). Before that an answer could contain an older state than the former leader has acknowledged;
- * clients receive COORDINATOR_LOAD_IN_PROGRESS.
+ * Loads one of Kafka's coordinators from its partition: all records from the log start offset to the log end offset
+ * that the log had when this broker became the leader. It first waits until all of them are committed, and until no
+ * longer log can take over (B26). Before that an answer could contain an older state than the former leader has
+ * acknowledged; clients receive COORDINATOR_LOAD_IN_PROGRESS.
  */
 final class PlaybackLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(PlaybackLoader.class);
@@ -99,6 +99,7 @@ final class PlaybackLoader implements CoordinatorLoader<CoordinatorRecord> {
         private final CoordinatorKind.Replay replay;
         private final long requestedMs = System.currentTimeMillis();
         private long startedMs;
+        /** The last offset that was reported to the coordinator as committed. */
         private long finished;
         private long records;
         private long bytes;
@@ -144,7 +145,7 @@ final class PlaybackLoader implements CoordinatorLoader<CoordinatorRecord> {
                     () -> elections.failed(attempt, lost()));
         }
 
-        /** B26: the log may be an old copy. Time alone can end that doubt, so no event announces its end. */
+        /** The log may be an old copy (B26). Time alone can end that doubt, so no event announces its end. */
         private void awaitComparison() {
             CompletableFuture.delayedExecutor(COMPARISON_WAIT_MS, TimeUnit.MILLISECONDS)
                     .execute(() -> {
@@ -222,7 +223,7 @@ final class PlaybackLoader implements CoordinatorLoader<CoordinatorRecord> {
             }
         }
 
-        /** T5.4. */
+        /** Replays a transaction marker, which commits or discards the pending offsets of its producer (T5.4). */
         private void applyMarker(BatchHeader batch, Record marker) {
             boolean commit = ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT;
             replay.marker(batch.producerId(), commit);

@@ -92,7 +92,7 @@ public final class StateReader implements ReadSink {
         }
     }
 
-    /** G3.7: this broker stays the leader during the repair, so no election would start another load. */
+    /** This broker stays the leader during the repair, so no election would start another load (G3.7). */
     private void damaged() {
         load.stalled("the record at offset " + replay.next() + " is damaged and waits for its repair");
         host.damage().met(replay.next());

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds a coordinator from its partition (T2.23). After a failure the load starts again. It ends without a result when
- * its leader epoch does.
+ * Builds a transaction coordinator from its partition of {@code __transaction_state} (T2.23). {@link CoordinatorHost}
+ * starts it on the partition loop. After a failure the load starts again. It ends without a result when its leader
+ * epoch does.
  */
 final class CoordinatorLoad implements StateReader.Load {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLoad.class);
@@ -108,7 +109,7 @@ final class CoordinatorLoad implements StateReader.Load {
         then.accept(coordinator);
     }
 
-    /** T2.22. */
+    /** Retries the load with a backoff; the partition is not served while a record cannot be read (T2.22). */
     @Override
     public void failed(Throwable cause) {
         String problem = "a record at or before offset " + replay.next() + " cannot be read: "

@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps transactions and nodes that know none apart (T1.5). Such a node takes aborted records for committed ones, so the
- * first transaction raises the metadata level, which locks these nodes out, and is refused while one of them belongs to
- * the cluster. However many requests wait, the controllers are asked about once a second. May be called on any thread.
+ * Keeps transactions out of a cluster with nodes of a version without them (T1.5). Such a node takes aborted records
+ * for committed ones, so the first transaction raises the metadata level, which locks these nodes out, and is refused
+ * while one of them belongs to the cluster. However many requests wait, the controllers are asked about once a second.
+ * May be called on any thread.
  */
 public final class TransactionLevel {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionLevel.class);

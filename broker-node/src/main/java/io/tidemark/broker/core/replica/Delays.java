@@ -1,8 +1,9 @@
 package io.tidemark.broker.core.replica;
 
 /**
- * Adds up the delays of one replica, and says whether they make it slow (B24). The sum falls by a quarter of the time in
- * which the replica keeps up. Times are monotonic milliseconds.
+ * Adds up the delays of one replica for the leader's {@link SlowWatch}, and says whether they make it slow (B24). The
+ * sum falls by a quarter of the time in which the replica keeps up. Noise is the longest recent delay of the other
+ * replicas. Times are monotonic milliseconds.
  */
 final class Delays {
     enum Verdict {
@@ -18,6 +19,7 @@ final class Delays {
     private final SlowLimits limits;
     private final Lateness lateness;
     private final Peak peak;
+    /** The sum of the delays that have ended, as of the time {@link #summedMs}. */
     private long sumMs;
     private long summedMs;
 

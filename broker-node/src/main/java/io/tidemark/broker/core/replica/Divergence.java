@@ -11,8 +11,8 @@ import io.tidemark.model.metadata.PartitionState;
 record Divergence(int self, LogView log, PartitionState state) {
 
     /**
-     * R6.30: returns the last offset that both logs can share. If this log's epoch there is older than the one that the
-     * leader named, the next fetch compares again.
+     * Returns the last offset that both logs can share (R6.30). If this log's epoch there is older than the one that
+     * the leader named, the next fetch compares again.
      *
      * @param leader an epoch, and the offset at which the leader's log ends it
      */
@@ -30,9 +30,9 @@ record Divergence(int self, LogView log, PartitionState state) {
     }
 
     /**
-     * B26: returns what this replica tells the leader before it truncates; null if it has no claim to lead. Only records
-     * from before the loss of the ISR count, unless an unclean election has given them up. A log that has given way, or
-     * a copy of it, does not take the lead back.
+     * Returns what this replica tells the leader before it truncates; null if it has no claim to lead (B26). Only
+     * records from before the loss of the ISR count, unless an unclean election has given them up. A log that has given
+     * way, or a copy of it, does not take the lead back.
      */
     Claim claim(EpochAndOffset leader) {
         LeaderHistory history = state.history();
@@ -56,7 +56,7 @@ record Divergence(int self, LogView log, PartitionState state) {
         return later && state.eligible().contains(self) ? Claim.LATER : null;
     }
 
-    /** B27: returns the reason why the records from this offset on may be committed; null if they can be discarded. */
+    /** Returns the reason why the records from this offset on may be committed; null if they can be discarded (B27). */
     String reasonToKeep(long offset) {
         LeaderHistory history = state.history();
         if (!hasRecordsFrom(offset) || !history.cleanSince(lastEpoch())) {

@@ -15,7 +15,9 @@ final class Lateness {
 
     private long openedMs;
     private long closedMs;
+    /** The value of the measured offset at the last call. */
     private long reached;
+    /** The total length of the late samples in a row; {@link #row} is their number. */
     private long rowMs;
     private int row;
     private long longestMs;

@@ -31,10 +31,11 @@ final class LogComparison {
 
     private final LeaderState leader;
     private final LogView log;
+    /** The accepted claims, by replica. With a {@link Claim} a follower states that its longer log should lead. */
     private final Map<Integer, Open> open = new TreeMap<>();
     /**
-     * The broker epoch with which each replica was told to truncate. A delayed claim of that incarnation describes a log
-     * that is gone.
+     * The broker epoch with which each replica was told to truncate. A delayed claim of that incarnation describes a
+     * log that is gone.
      */
     private final Map<Integer, Long> declined = new TreeMap<>();
 
@@ -70,6 +71,7 @@ final class LogComparison {
         return !open.isEmpty() || leader.isr() instanceof IsrState.GivingWay;
     }
 
+    /** True while the high watermark must not move. */
     boolean holdsMark() {
         return waitsForSecond() || givesWay();
     }
@@ -103,7 +105,10 @@ final class LogComparison {
         return false;
     }
 
-    /** True if the claim may stay open: it waits only for the controllers, and no second replica could commit without it. */
+    /**
+     * True if the claim may stay open: it waits only for the controllers, and no second replica could commit without
+     * it.
+     */
     private boolean harmless(int replica, long logStart) {
         return leader.isr().isr().size() < leader.partition().smallestVoluntaryIsr()
                 && keepsNothingDeleted(replica, logStart);
@@ -138,12 +143,14 @@ final class LogComparison {
         return leader.partition().eligible().contains(replica);
     }
 
-    /** R3.26: deletions wait for the ELR. Any other replica must store this log start before it may lead. */
+    /** Deletions wait for the ELR (R3.26). Any other replica must store this log start before it may lead. */
     private boolean keepsNothingDeleted(int replica, long logStart) {
         return logStart >= leader.deletedTo() || proven(replica);
     }
 
-    /** Returns a replica to propose as the leader, once for each time that it makes its claim; null if there is none. */
+    /**
+     * Returns a replica to propose as the leader, once for each time that it makes its claim; null if there is none.
+     */
     IsrMember takeSuccessor() {
         for (Map.Entry<Integer, Open> entry : open.entrySet()) {
             Open claim = entry.getValue();

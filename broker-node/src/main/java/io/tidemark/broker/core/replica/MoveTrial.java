@@ -4,8 +4,8 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
 
 /**
- * Keeps the target of a balancer's move out of the ISR until it has kept up for a while (R7.114). A broker that has just
- * started, or is busy with copies, would else delay every acknowledgement. Times are monotonic milliseconds.
+ * Keeps the target of a balancer's move out of the ISR until it has kept up for a while (R7.114). A broker that has
+ * just started, or is busy with copies, would else delay every acknowledgement. Times are monotonic milliseconds.
  */
 final class MoveTrial {
     private static final long KEEP_UP_MS = 5_000;
@@ -34,9 +34,10 @@ final class MoveTrial {
     private long writtenTo;
     private long writtenMs = FollowerProgress.NEVER;
 
-    /** When the target first caught up, and when it was last late. */
+    /** The time at which the target first caught up. */
     private long reachedMs;
 
+    /** The time at which the target was last late. */
     private long lateMs;
 
     /** A high watermark that the target lacks, and since when. */

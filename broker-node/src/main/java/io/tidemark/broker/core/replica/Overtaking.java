@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Keeps a later batch of a new producer from overtaking its first (R5.36). The first may have gone to the former leader,
- * or may have been refused here. Once a later one was appended, it would be out of order for good. Clients retry their
- * oldest batch first, so a batch that comes a second time has none before it.
+ * Keeps a later batch of a new producer from overtaking its first (R5.36). The first may have gone to the former
+ * leader, or may have been refused here. Once a later one was appended, it would be out of order for good. Clients
+ * retry their oldest batch first, so a batch that comes a second time has none before it.
  */
 final class Overtaking {
     static final String SEND_AGAIN =

@@ -1,8 +1,9 @@
 package io.tidemark.broker.core.replica;
 
 /**
- * Adds up the pauses of a leader. The sum grows if it stands still for more than a quarter of the time (B25). A single
- * pause is never enough, because it is over when the leader notices it. Times are monotonic milliseconds.
+ * Adds up the pauses of a partition's leader, so that {@link LeaderPace} can tell when it should hand over its
+ * leadership. The sum grows if the leader is blocked for more than a quarter of the time (B25). A single pause is never
+ * enough, because it is over when the leader notices it. Times are monotonic milliseconds.
  */
 final class Pauses {
     private final SlowLimits limits;

@@ -1,8 +1,9 @@
 package io.tidemark.broker.core.replica;
 
 /**
- * Remembers the longest recent delay of one source (B24). The value fades, and one delay can only double it, so that a
- * single long pause does not hide a slow replica afterwards. Times are monotonic milliseconds.
+ * Remembers the longest recent delay of a replica, or of the ISR as a whole. {@link SlowWatch} allows the other
+ * replicas more time by it (B24). The value fades, and one delay can only double it, so that a single long pause does
+ * not hide a slow replica afterwards. Times are monotonic milliseconds.
  */
 final class Peak {
     /** The value falls to a half within this time, and to a quarter within three times as long. */

@@ -1,9 +1,10 @@
 package io.tidemark.broker.core.replica;
 
 /**
- * The lowest settled offset among the replicas of a partition (G1.31). No tombstone or marker at or above it goes.
+ * The offset below which no replica of a compacted partition needs tombstones or markers any more: the lowest of their
+ * settled offsets (G1.31). Compaction removes none at or above it, so that a lagging replica misses no deletion.
  *
- * @param holder the replica that has this offset; -1 at a follower, which is not told
+ * @param holder the replica that has this offset; -1 at a follower, which does not know it
  */
 public record SettledBound(long offset, int holder) {
     public static final SettledBound UNKNOWN = new SettledBound(0, -1);

@@ -33,8 +33,8 @@ record SlowLimits(long unitMs) {
     }
 
     /**
-     * A single delay makes a replica slow if it is longer than this. A replica that still makes progress gets more time,
-     * because under load one replica is often a little behind for a while.
+     * A single delay makes a replica slow if it is longer than this. A replica that still makes progress gets more
+     * time, because under load one replica is often a little behind for a while.
      *
      * @param steps the number of late samples that have ended during the delay
      */
@@ -47,7 +47,9 @@ record SlowLimits(long unitMs) {
         return 12 * unitMs;
     }
 
-    /** The most that one delay adds to such a sum, so that a hiccup after a long delay does not count as a second one. */
+    /**
+     * The most that one delay adds to such a sum, so that a hiccup after a long delay does not count as a second one.
+     */
     long shareMs() {
         return 9 * unitMs;
     }

@@ -27,7 +27,7 @@ final class SlowWatch {
     private final UsualDelay usual;
     private final LeaderPace pace;
 
-    /** Of the ISR without its slowest member, behind the leader's writes. */
+    /** Measures how far the ISR without its slowest member lags behind the leader's writes. */
     private final Lateness rest = new Lateness(Long.MAX_VALUE);
 
     /** The noise that no single follower causes: the samples of {@link #rest}, and the leader's pauses. */
@@ -39,7 +39,9 @@ final class SlowWatch {
     /** While records arrive or a replica is behind, a tick comes at this time at the latest. */
     private long lookAtMs = Long.MAX_VALUE;
 
+    /** The time of the last tick. */
     private long lookedMs;
+    /** The offset up to which the leader had written at the last tick. */
     private long lookedTo;
 
     SlowWatch(LeaderState leader, long nowMs) {
@@ -146,6 +148,7 @@ final class SlowWatch {
         }
     }
 
+    /** True if the high watermark waits for this replica. */
     private boolean holdsMark(Watched replica, long nowMs) {
         return replica.member || leader.holdsMark(replica.follower, nowMs);
     }

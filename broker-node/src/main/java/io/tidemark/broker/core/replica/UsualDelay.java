@@ -1,6 +1,9 @@
 package io.tidemark.broker.core.replica;
 
-/** Learns how long the ISR without its slowest member needs for a record (B24). Times are milliseconds. */
+/**
+ * Learns how long the ISR without its slowest member needs for a record (B24). Times are milliseconds. {@link
+ * SlowWatch} takes from it how far a replica may lag before it counts as late.
+ */
 final class UsualDelay {
     /** The mean follows about this many samples, and no replica is judged before they were taken. */
     static final int SAMPLES = 16;

@@ -2,12 +2,16 @@ package io.tidemark.broker.core.share;
 
 import io.tidemark.model.Check;
 
-/** Lets one attempt at a time be under way, and waits longer after each failure in a row. */
+/**
+ * Paces the retries of one job of a share partition, such as the write of its state: one attempt runs at a time, and
+ * the backoff grows with each failure in a row. The caller passes the time, in monotonic milliseconds.
+ */
 public final class Attempts {
     private static final long FIRST_WAIT_MS = 20;
 
     private final long longestWaitMs;
     private boolean underWay;
+    /** The current backoff; 0 after a success. */
     private long waitMs;
     private long notBeforeMs = Long.MIN_VALUE;
 

@@ -1,7 +1,7 @@
 package io.tidemark.broker.core.share;
 
 /**
- * The records that a member asks for (Q4.4).
+ * The number of records that a member asks of one partition in a ShareFetch, and its acquire mode (Q4.4).
  *
  * @param rangeSize the answer names ranges of about this many records
  * @param exact true for record_limit; false for batch_optimized, which takes the last batch whole

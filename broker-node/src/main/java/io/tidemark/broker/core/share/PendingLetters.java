@@ -3,7 +3,11 @@ package io.tidemark.broker.core.share;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Has the dead letters of a share partition written, and archives their records afterwards (Q6.6). */
+/**
+ * Decides for a {@link SharedPartition} when dead letters are written, and archives their records only afterwards
+ * (Q6.6). A dead letter is a record in the group's dead-letter topic that reports a record which was rejected or has
+ * reached the delivery limit.
+ */
 final class PendingLetters {
     private static final long LONGEST_WAIT_MS = 2_000;
     private static final int LETTERS_AT_A_TIME = 1_000;
@@ -11,6 +15,7 @@ final class PendingLetters {
     private final Runs runs;
     private final StateWrites writes;
     private final Attempts attempts = new Attempts(LONGEST_WAIT_MS);
+    /** The ranges of records in the latest write of letters. */
     private List<Run> sent = List.of();
 
     PendingLetters(Runs runs, StateWrites writes) {

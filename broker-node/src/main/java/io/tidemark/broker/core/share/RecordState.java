@@ -1,6 +1,6 @@
 package io.tidemark.broker.core.share;
 
-/** The state of a record in a share partition. */
+/** The delivery state of a record for one share group. {@link SharedPartition} shows the transitions. */
 public enum RecordState {
     AVAILABLE(0),
     /** A member has the lock. This state is never written. */
@@ -10,6 +10,7 @@ public enum RecordState {
     REJECTED(3),
     /** The record is out of deliveries, and its dead letter is not written yet. */
     EXHAUSTED(3),
+    /** The record is never delivered again, although no member has accepted it. */
     ARCHIVED(4);
 
     private final byte code;

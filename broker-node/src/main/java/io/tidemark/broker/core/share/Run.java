@@ -3,7 +3,8 @@ package io.tidemark.broker.core.share;
 import java.util.Objects;
 
 /**
- * Consecutive records of a share partition that are in the same state (Q4.1).
+ * A run: a range of consecutive records of a share partition that are in the same state, from {@code first} to {@code
+ * last}, both included (Q4.1). Keeping the state by range saves an entry for each record.
  *
  * @param origin the range in which the records were first acquired (Q4.7); null if there is none, or if they will not
  *     be handed out again
@@ -14,7 +15,7 @@ public record Run(long first, long last, RecordState state, int deliveries, Span
     /** The lock of a member, in monotonic milliseconds. */
     public record Hold(String member, long sinceMs, long deadlineMs) {}
 
-    /** Returns records that nobody is known to have had. */
+    /** Returns a range of available records without a recorded delivery. */
     static Run untouched(long first, long last) {
         return new Run(first, last, RecordState.AVAILABLE, 0, null, null, 0);
     }
@@ -70,7 +71,10 @@ public record Run(long first, long last, RecordState state, int deliveries, Span
                 Math.max(change, next.change));
     }
 
-    /** Q4.12: a delivery is written when it has ended. */
+    /**
+     * Returns the form to store. A delivery is written only when it has ended, so held records are stored as available,
+     * with one delivery less (Q4.12).
+     */
     ShareMemory.Stored stored() {
         return hold == null
                 ? new ShareMemory.Stored(first, last, state.code(), deliveries)

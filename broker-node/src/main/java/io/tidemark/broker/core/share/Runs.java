@@ -10,13 +10,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Keeps the runs of a share partition, and counts their records. The runs cover the offsets from the start to the end
- * without a hole, neighbours differ, and the first one is not done (Q4.1, Q4.2).
+ * Keeps the state of the in-flight records of a {@link SharedPartition} as {@link Run}s, ranges of records in one
+ * state. The runs cover the offsets from the start offset to {@link #end} without a hole, and neighbours differ (Q4.1).
+ * The start offset moves past acknowledged and archived records (Q4.2).
  */
 final class Runs {
     private final NavigableMap<Long, Run> byFirst = new TreeMap<>();
     private final NavigableMap<Long, Run> availableByLast = new TreeMap<>();
     private final Map<String, Long> heldByMember = new HashMap<>();
+    /** The number of records in each state, by its ordinal. */
     private final long[] records = new long[RecordState.values().length];
     private long start;
     private long end;

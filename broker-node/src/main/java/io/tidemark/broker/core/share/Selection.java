@@ -3,7 +3,10 @@ package io.tidemark.broker.core.share;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Chooses the records of one read that a member gets, lowest first (Q4.4 to Q4.7, Q4.13). It changes no run. */
+/**
+ * Chooses the records that a member gets from one read of the log, lowest offset first (Q4.4 to Q4.7, Q4.13). {@link
+ * SharedPartition} creates one for each acquisition and applies the result; this class changes no {@link Run}.
+ */
 final class Selection {
     /** A batch is taken whole only up to this many records, because each may become a run. */
     static final int LARGEST_BATCH = 10_000;
@@ -21,10 +24,13 @@ final class Selection {
     private final List<Run> gaps = new ArrayList<>();
     private long taken;
 
-    /** Q4.7: the most records in all, if the first one has failed often; otherwise 0. */
+    /**
+     * The most records in all if the first one has failed often; otherwise 0. Such records go out in ever smaller
+     * portions, to isolate the one that causes the failures (Q4.7).
+     */
     private long suspects;
 
-    /** The end of the batch from which the last records were chosen, as far as it is alike. */
+    /** The last offset of the latest chosen range, had it not been cut: the end of its batch, its run or the offer. */
     private long batchLast;
 
     /**
@@ -97,7 +103,7 @@ final class Selection {
         return goesOn ? Math.min(wanted + LARGEST_BATCH, Math.max(fairRoom, batch.size() / MOST_PARTS)) : 0;
     }
 
-    /** Q4.7: returns the most records that the member may have with this part. */
+    /** Returns the most records that the member may have with this part, given its delivery count (Q4.7). */
     private long byDeliveries(Run part, boolean sameOrigin) {
         int threshold = Math.max(2, (deliveryLimit + 1) / 2);
         boolean suspect = part.deliveries() >= threshold;

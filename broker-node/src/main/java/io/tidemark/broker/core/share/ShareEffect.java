@@ -3,9 +3,14 @@ package io.tidemark.broker.core.share;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 
-/** Something that the host of a {@link SharedPartition} must do. */
+/**
+ * An output of {@link SharedPartition#step}: an answer or a write that {@code ShareHost} must carry out, because the
+ * core does no I/O.
+ */
 public sealed interface ShareEffect {
-    /** Sends these records to the member. It is the first effect of each {@link ShareEvent.Acquire}, and may be empty. */
+    /**
+     * Sends these records to the member. It is the first effect of each {@link ShareEvent.Acquire}, and may be empty.
+     */
     record Acquired(List<Run> ranges) implements ShareEffect {}
 
     /** Answers an acknowledgement. {@code message} is null without an error. */
@@ -18,6 +23,8 @@ public sealed interface ShareEffect {
      */
     record Write(ShareMemory memory, long done) implements ShareEffect {}
 
-    /** Writes dead letters for these runs, or for the first of their records. One event about the letters must follow. */
+    /**
+     * Writes dead letters for these runs, or for the first of their records. One event about the letters must follow.
+     */
     record WriteLetters(List<Run> runs) implements ShareEffect {}
 }

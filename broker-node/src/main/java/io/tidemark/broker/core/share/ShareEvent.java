@@ -2,7 +2,10 @@ package io.tidemark.broker.core.share;
 
 import java.util.List;
 
-/** Something that happens to a {@link SharedPartition}. */
+/**
+ * An input of {@link SharedPartition#step}: a member's request, the outcome of a read or write, or the passing of time.
+ * {@code ShareHost} passes the events in, on the loop of the partition.
+ */
 public sealed interface ShareEvent {
     /** The log has answered where a new group begins (Q4.14). */
     record StartChosen(long offset) implements ShareEvent {}
@@ -15,9 +18,15 @@ public sealed interface ShareEvent {
      */
     record Acquire(String member, Demand demand, Span read, List<Span> batches) implements ShareEvent {}
 
-    /** @param acknowledgements in order, without overlap */
+    /**
+     * A member acknowledges records.
+     *
+     * @param token returns in the {@link ShareEffect.Answered} for this event
+     * @param acknowledgements in order, without overlap
+     */
     record Acknowledge(long token, String member, List<Acknowledgement> acknowledgements) implements ShareEvent {}
 
+    /** The member's share session has ended, which releases the records that it holds (Q4.11). */
     record SessionOver(String member) implements ShareEvent {}
 
     record LogStartMoved(long offset) implements ShareEvent {}

@@ -1,9 +1,13 @@
 package io.tidemark.broker.core.share;
 
 /**
- * The configuration of a group at one moment (Q4.15).
+ * The settings of a share group that {@link SharedPartition} needs. They come with each event, so that a change applies
+ * at once (Q4.15).
  *
+ * @param deliveries the most deliveries of one record
  * @param locks the most records of a partition that members hold together
+ * @param renewable true if members may renew their locks
+ * @param deadLetters true if the group has a dead-letter topic
  * @param writeTimeoutMs how long an acknowledgement waits for its write
  */
 public record ShareLimits(

@@ -3,7 +3,8 @@ package io.tidemark.broker.core.share;
 import java.util.List;
 
 /**
- * The stored state of a share partition, or one write to it (Q3.1).
+ * The state of a share partition as the share coordinator stores it, or one write to it: the start offset, and ranges
+ * of records (runs) with their state and delivery count. Locks are not stored (Q3.1).
  *
  * @param start negative until the first start offset is written
  * @param runs in order; a write has only those that changed
@@ -17,7 +18,7 @@ public record ShareMemory(long start, List<Stored> runs) {
         return start < 0;
     }
 
-    /** Q4.16: true if this state speaks of offsets that the log has yet to give to other records. */
+    /** True if this state covers offsets that the log does not have, and will give to other records (Q4.16). */
     public boolean isAheadOf(long logEnd) {
         return start > logEnd || !runs.isEmpty() && runs.get(runs.size() - 1).last() >= logEnd;
     }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The records of one partition as one share group sees them, while one broker leads it without a break.
+ * The records of one partition as one share group sees them, while one broker leads it without a break. This is
+ * the state machine of a share partition, without I/O or a clock. {@code ShareHost} passes events to {@link #step} on
+ * the loop of the partition, and carries out the effects.
  *
  * <pre>
  *   available  --acquired: one more delivery--------------------------&gt; held
@@ -23,7 +25,7 @@ import java.util.function.Predicate;
  * Every change takes effect at once and is never taken back (Q4.9). Not thread-safe.
  */
 public final class SharedPartition {
-    /** Q4.5: with so many runs, only records that have come back are handed out. */
+    /** At this number of ranges, members get only redeliveries (Q4.5). */
     public static final int MOST_RUNS = 10_000;
 
     private final Runs runs;
@@ -36,7 +38,7 @@ public final class SharedPartition {
 
     private long expiredLocks;
 
-    /** Known only once the group has a start offset. */
+    /** The log start offset; known only once the group has a start offset. */
     private long logStart = Long.MIN_VALUE;
 
     public SharedPartition(ShareMemory stored, ShareLimits limits) {
@@ -89,7 +91,7 @@ public final class SharedPartition {
         }
     }
 
-    /** Q4.13: only available records go with the log. The others may still need a dead letter. */
+    /** Archives the available records below the log start offset. The others may still need a dead letter (Q4.13). */
     private void archiveTrimmed() {
         while (runs.start() < logStart) {
             Run available = runs.availableFrom(runs.start());
@@ -102,20 +104,20 @@ public final class SharedPartition {
 
     // ---- handing out ----
 
-    /** Q4.3: returns the offsets to read, from the first available record on; null if nothing may be handed out. */
+    /** Returns the offsets to read, from the first available record on; null if nothing may be handed out (Q4.3). */
     public Span offer(long visibleEnd) {
         long next = runs.availableFrom(runs.start()).first();
         long end = isFull() ? Math.min(visibleEnd, runs.end()) : visibleEnd;
         return hasStarted() && next < end ? new Span(next, end - 1) : null;
     }
 
-    /** Q5.8: returns the waiting member that gets records next; null if none can get any. */
+    /** Returns the waiting member that gets records next; null if none can get any (Q5.8). */
     public String nextInLine(long visibleEnd, ShareLimits limits) {
         Span offer = offer(visibleEnd);
         return offer == null ? null : line.first(offer, member -> room(member, limits) > 0);
     }
 
-    /** Q4.5, Q4.6: the records that a member may add to those that it holds. */
+    /** The records that a member may add to those that it holds (Q4.5, Q4.6). */
     public long room(String member, ShareLimits limits) {
         return Math.min(limits.locks() - count(RecordState.HELD), fairRoom(member, limits));
     }
@@ -176,7 +178,7 @@ public final class SharedPartition {
         }
     }
 
-    /** Q4.8: returns null if the member may acknowledge these records. */
+    /** Returns null if the member may acknowledge these records (Q4.8). */
     private ShareEffect refusal(ShareEvent.Acknowledge event, Acknowledgement one, ShareLimits limits) {
         if (one.last() >= runs.end()) {
             ErrorCode error = runs.all().isEmpty() ? ErrorCode.INVALID_RECORD_STATE : ErrorCode.INVALID_REQUEST;
@@ -211,7 +213,7 @@ public final class SharedPartition {
         }
     }
 
-    /** Q4.10. */
+    /** Releases the records whose locks have reached their deadline (Q4.10). */
     private void expireLocks(long nowMs, ShareLimits limits) {
         if (nowMs >= firstLockEndMs) {
             long held = count(RecordState.HELD);
@@ -251,7 +253,7 @@ public final class SharedPartition {
         return runs.start() < 0;
     }
 
-    /** Q4.14: true once a start offset is stored. No record is handed out before. */
+    /** True once a start offset is stored (Q4.14). No record is handed out before. */
     public boolean hasStarted() {
         return writes.confirmedStart() >= 0;
     }

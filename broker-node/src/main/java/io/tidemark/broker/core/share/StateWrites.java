@@ -6,19 +6,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides when the state of a share partition is written, and when acknowledgements are answered (Q3.5, Q4.9). Changes are
- * numbered. A write holds all that are not confirmed, so the next one replaces a failed one.
+ * Decides for a {@link SharedPartition} when its state is written, and holds back the answer to an acknowledgement
+ * until it is stored or times out (Q4.9). Changes are numbered. One write runs at a time and has all unconfirmed
+ * changes, so the next one replaces a failed one (Q3.5).
  */
 final class StateWrites {
     private static final long LONGEST_WAIT_MS = 500;
 
+    /** An acknowledgement whose answer waits until the change with this number is stored. */
     private record Waiting(long token, long change, long deadlineMs) {}
 
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final Attempts attempts = new Attempts(LONGEST_WAIT_MS);
+    /** The number of the latest change. */
     private long changes;
+    /** The number of the last change in the latest write, whose start offset is {@link #sentStart}. */
     private long sent;
     private long sentStart;
+    /** All changes up to this number are stored. */
     private long confirmed;
     private long confirmedStart;
 
@@ -83,7 +88,7 @@ final class StateWrites {
                 runs.count(RecordState.ACKNOWLEDGED) + runs.count(RecordState.ARCHIVED));
     }
 
-    /** Q3.7. */
+    /** Answers all waiting acknowledgements with NOT_LEADER_OR_FOLLOWER when the share partition ends (Q3.7). */
     void refuseAll(List<ShareEffect> effects) {
         while (!waiting.isEmpty()) {
             effects.add(new ShareEffect.Answered(

@@ -6,9 +6,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The members that fetch a share partition, and the order in which they wait for its records (Q5.8). */
+/**
+ * The members that fetch a share partition, and the order in which they wait for its records. They are served one at a
+ * time, so that none starves (Q5.8). An offer is the range of offsets that could be handed out next.
+ */
 public final class WaitingLine {
-    /** Q4.6: up to this many members take what they ask for, as on Kafka. */
+    /** Up to this many members take what they ask for, as on Kafka (Q4.6). */
     private static final int FEW_MEMBERS = 4;
 
     private final Set<String> members = new HashSet<>();
@@ -49,7 +52,7 @@ public final class WaitingLine {
         return waiting.size();
     }
 
-    /** Q4.6: the most records for one member. */
+    /** The most records for one member (Q4.6). */
     long fairShare(int locks) {
         return members.size() <= FEW_MEMBERS ? Long.MAX_VALUE : Math.max(1, locks / members.size());
     }
