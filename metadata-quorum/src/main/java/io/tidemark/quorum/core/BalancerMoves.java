@@ -18,7 +18,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Turns the balancer's moves into reassignments. Drops a move if the cluster has changed since it was planned (R7.111). */
+/**
+ * Turns the balancer's moves into reassignments. Drops a move if the cluster has changed since it was planned (R7.111).
+ */
 final class BalancerMoves {
     private BalancerMoves() {}
 

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Decides what operators ask of the balancer: to empty a broker, and to take pinned partitions back (R7.113). */
+/**
+ * Decides two commands of operators on the active controller: to retire a broker, which the balancer then empties, and
+ * to unpin partitions whose replicas a client has chosen, so that the balancer may even them out (R7.113).
+ */
 final class BalancerOrders {
     private BalancerOrders() {}
 

@@ -15,7 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Takes in what a broker tells of its data directories, when it registers and while it runs. */
+/**
+ * Turns a broker's reports of its data directories into metadata, on the active controller: when the broker registers,
+ * and with each ReportDisks command. {@link ReplicaSites} decides what follows for its replicas.
+ */
 final class DiskChanges {
     private static final String KIND = "ReportDisks";
 

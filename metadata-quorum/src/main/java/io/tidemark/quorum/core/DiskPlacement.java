@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Gives replicas a directory for an empty log: the new ones (D3), and those of a disk that was given up (D8). */
+/**
+ * Chooses the data directory ({@link Site}) of new replicas (D3), and records that of replicas which are rebuilt
+ * because their failed disk was given up (D8). Part of the active controller's decisions.
+ */
 final class DiskPlacement {
     private DiskPlacement() {}
 

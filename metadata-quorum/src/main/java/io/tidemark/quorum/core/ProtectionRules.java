@@ -13,7 +13,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Decides how the settings of a protected topic may change (R7.83). */
+/**
+ * Checks changes to the settings of a topic with {@code deletion.protection}, on the active controller. Such a topic
+ * cannot get a shorter retention or another cleanup policy, and loses its protection only by a request that changes
+ * nothing else (R7.83).
+ */
 final class ProtectionRules {
     private ProtectionRules() {}
 
@@ -24,7 +28,10 @@ final class ProtectionRules {
         return kept;
     }
 
-    /** Takes the broker's defaults out of {@code after}. If the topic becomes protected, they fill the values that it lacks. */
+    /**
+     * Takes the broker's defaults out of {@code after}. If the topic becomes protected, they fill the values that it
+     * lacks.
+     */
     static void pin(ClusterImage image, Map<String, String> before, Map<String, String> after) {
         for (String key : Protection.PINNED) {
             String ofBroker = after.remove(Protection.DEFAULT_OF + key);

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which log of each replica counts when a broker's directories change, and judges the seats by it (D2, D5 to D7).
- * Lives for one decision. For a replica whose log the broker has opened anew, the first line that applies decides:
+ * Decides which log of each replica counts when a broker's directories change, and judges the seats by it (D2, D5 to
+ * D7). Lives for one decision. For a replica whose log the broker has opened anew, the first line that applies decides:
  *
  * <pre>
  * its directory, or the target of its move, has the log   that log counts
@@ -27,6 +27,8 @@ import java.util.Set;
  * another directory has a copy                            the copy counts, and is doubted
  * nobody has it                                           the log is lost; it is placed anew if its directory is gone
  * </pre>
+ *
+ * <p>A site is the directory of a replica. A seat is its membership of the ISR or ELR.
  */
 final class ReplicaSites {
     private final ClusterImage image;

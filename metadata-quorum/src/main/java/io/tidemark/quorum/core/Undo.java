@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Hides, restores and purges deleted topics, and keeps their groups' offsets (R7.84-R7.87). */
+/**
+ * Makes the active controller's decisions that let the deletion of a topic be undone (R7.84-R7.87). A deleted topic is
+ * first only hidden from clients, and its groups' offsets are saved. It is then restored, or purged for good.
+ */
 final class Undo {
     static final int MOST_OFFSETS = 20_000;
     /** Characters of group ids and commit metadata for one topic; every node holds them in memory. */
@@ -51,8 +54,8 @@ final class Undo {
         List<MetadataRecord> records = new ArrayList<>();
         TopicState newcomer = image.topic(command.name());
         if (newcomer != null) {
-            // A restore erases nothing, so a newcomer without undo stays as long as the topic that replaces it would
-            // have.
+            // A restore erases nothing. If the topic that has taken the name has no undo retention, it gets that of the
+            // restored topic.
             long own = retentionMs(image, newcomer.name());
             records.add(hide(
                     newcomer, own > 0 ? own : deletion.untilMs() - deletion.timeMs(), command.client(), context.now()));

@@ -14,7 +14,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds what an entry did to disks, and to the sites of replicas. */
+/**
+ * Finds the changes that an entry of the metadata log made to disks and to the directories (sites) of replicas, for the
+ * tools that show the cluster's history.
+ */
 final class DiskEvents {
     private DiskEvents() {}
 

@@ -14,7 +14,8 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Finds the events that a reader may see and has asked for.
+ * Searches the metadata log, through a {@link HistoryWindow}, for the events that the console shows: those of the
+ * cluster, a topic or a partition, as far as the user may see them.
  *
  * @param topic null for the whole cluster
  * @param partition -1 for all of the topic

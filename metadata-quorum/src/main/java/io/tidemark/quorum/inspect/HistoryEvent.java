@@ -10,7 +10,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * One entry of the metadata log, in the words of {@code why}.
+ * One entry of the metadata log as the console shows it, worded as by the command {@code why}. {@link EventSearch}
+ * finds these events.
  *
  * @param kind of the command
  * @param tone "bad" if a broker, a disk or a leader was lost, "warn" if an ISR shrank, "good" for a recovery, else "plain"
@@ -59,7 +60,7 @@ public record HistoryEvent(
                         .toList());
     }
 
-    /** False for a leader's bookkeeping, such as the report of a floor, which would hide the event that has caused it. */
+    /** True if the leader, ISR, ELR or replicas change. A leader's bookkeeping would hide the event that caused it. */
     private static boolean movesARole(EventWords.Changed one) {
         return one.movesLeader()
                 || !one.before().isr().equals(one.after().isr())
@@ -67,7 +68,9 @@ public record HistoryEvent(
                 || !one.before().replicas().equals(one.after().replicas());
     }
 
-    /** An entry has room for the reasons of its first partitions only. Of the others, the change itself tells the most. */
+    /**
+     * An entry has room for the reasons of its first partitions only. Of the others, the change itself tells the most.
+     */
     private static String ownReason(MetadataEntry entry, long index, EventWords.Changed changed) {
         String reason = CauseWords.of(entry, index, changed.after().id());
         Set<Integer> before = new TreeSet<>(changed.before().isr());

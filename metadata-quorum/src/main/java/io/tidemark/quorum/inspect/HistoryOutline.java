@@ -25,8 +25,8 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Sketches a whole metadata log without folding it: when brokers were in service, and when partitions changed. It reads
- * a little further at each call. Not thread-safe.
+ * Summarizes a whole metadata log for the console's timeline, without building full images: when brokers were in
+ * service, and when partitions changed. It reads a little further at each call. Not thread-safe.
  */
 public final class HistoryOutline {
     private static final int MOST_BUCKETS = 10_000;
@@ -35,7 +35,11 @@ public final class HistoryOutline {
     /** A slow controller must not use up the time of a call before its entries are read. */
     private static final int LEAST_ENTRIES = 2_000;
 
-    /** @param state the broker's state from this entry on, as {@link Diagnosis#state} names it */
+    /**
+     * A change in the state of a broker.
+     *
+     * @param state the broker's state from this entry on, as {@link Diagnosis#state} names it
+     */
     public record Turn(long index, long timeMs, int broker, String state) {}
 
     private record Kept(Turn turn, Departure departure) {}
@@ -43,10 +47,12 @@ public final class HistoryOutline {
     private final Deque<Kept> turns = new ArrayDeque<>();
     private final Departures departures = new Departures(ZoneOffset.UTC);
     private final Map<Integer, String> states = new HashMap<>();
+    /** The number of partition changes in each interval of {@link #bucketMs}, by the interval's start. */
     private NavigableMap<Long, Long> changes = new TreeMap<>();
     private long bucketMs = 100;
     private long first = Long.MIN_VALUE;
     private long firstMs;
+    /** The index of the next entry to read. */
     private long next;
 
     /** Has only the brokers; null before the first entry and in a gap. */

@@ -18,8 +18,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Keeps the stretches of a metadata log that were looked at last, each with the image before it, so that a step through
- * the history folds a thousand entries at most. Neighbouring images share their structure. Not thread-safe.
+ * Gives the console the cluster's image at a past index or time. It caches the stretches of the metadata log that were
+ * used last, each with the image before it, so that a step through the history applies a thousand entries at most.
+ * Neighbouring images share their structure. A keyframe is a snapshot. Not thread-safe.
  */
 public final class HistoryWindow {
     private static final int STRETCH_ENTRIES = 1_000;
@@ -39,6 +40,7 @@ public final class HistoryWindow {
         private long bytes;
         private int records;
         private long partitions;
+        /** The window's count of uses when this stretch was last used; the lowest is evicted first. */
         private long used;
 
         private Stretch(long first, ClusterImage before) {
@@ -76,6 +78,7 @@ public final class HistoryWindow {
     private long uses;
     private List<Long> knownKeyframes;
     private long begins;
+    /** The stretch whose entries are decoded in {@link #steps}; null before the first. */
     private Stretch replayed;
     private List<Timeline.Step> steps = List.of();
 
@@ -216,7 +219,9 @@ public final class HistoryWindow {
         return Iterables.getLast(Iterables.filter(source.keyframes(), keyframe -> keyframe.index() < index), null);
     }
 
-    /** Folds from the nearest image before that index up to a stretch that is enough, or to a gap. Returns the last one. */
+    /**
+     * Folds from the nearest image before that index up to a stretch that is enough, or to a gap. Returns the last one.
+     */
     private Stretch load(long index, Predicate<Stretch> enough) throws IOException {
         Stretch[] open = {start(index)};
         if (open[0] == null) {

@@ -2,7 +2,10 @@ package io.tidemark.quorum.inspect;
 
 import io.tidemark.model.metadata.ConfigResource;
 
-/** The part of the metadata that a reader with Describe on the cluster may see. */
+/**
+ * Says which topics and settings a console user with DESCRIBE on the cluster may see. {@link EventSearch} leaves all
+ * others out of the history.
+ */
 public interface Sight {
     boolean topic(String name);
 

@@ -15,7 +15,10 @@ import org.apache.ratis.server.DivisionInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link Balancer} of the active controller. A pass can take seconds, so it holds no lock and shares no thread. */
+/**
+ * Runs the {@link Balancer} of the active controller. A pass can take seconds, so it holds no lock and shares no
+ * thread.
+ */
 final class BalancerThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BalancerThread.class);
     private static final long TICK_MS = 500;
@@ -30,7 +33,7 @@ final class BalancerThread implements AutoCloseable {
 
     private Balancer balancer;
     private long term = -1;
-    /** A pass before this has ended would plan the same gaps twice. */
+    /** Completes when the commands of the last pass are answered. An earlier pass would plan the same moves again. */
     private CompletableFuture<?> submitted = CompletableFuture.completedFuture(null);
     /** The next report, which all who ask until then share. */
     private CompletableFuture<byte[]> report;

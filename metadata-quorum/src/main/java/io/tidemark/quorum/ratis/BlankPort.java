@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Holds the port of a controller that has no Raft server yet, so that other blank controllers can tell it from one that is
- * down ({@link BlankStart}). It answers one fixed question, with TLS if the port has that.
+ * Holds the port of a controller that has no Raft server yet, so that other blank controllers can tell it from one that
+ * is down ({@link BlankStart}). It answers one fixed question, with TLS if the port has that.
  */
 final class BlankPort implements Closeable {
     /** As long as the greeting of HTTP/2, so that a Raft server refuses it at once. */
@@ -65,7 +65,9 @@ final class BlankPort implements Closeable {
         }
     }
 
-    /** False if something else listens there. Throws IOException if nothing does, or a blank node other than this one. */
+    /**
+     * False if something else listens there. Throws IOException if nothing does, or a blank node other than this one.
+     */
     boolean isBlank(QuorumVoter other) throws IOException {
         String answer;
         try (Socket plain = new Socket()) {

@@ -12,7 +12,9 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 
-/** Finds in the ACLs of the metadata who has CLUSTER_ACTION, by the rules of Kafka's authorizer (U4.12). Thread-safe. */
+/**
+ * Finds in the ACLs of the metadata who has CLUSTER_ACTION, by the rules of Kafka's authorizer (U4.12). Thread-safe.
+ */
 final class ClusterAction implements NodeRights.Acls {
     private record Selection(Map<UUID, Acl> all, List<Acl> ofCluster) {}
 
@@ -25,8 +27,8 @@ final class ClusterAction implements NodeRights.Acls {
     }
 
     /**
-     * Lets the ACLs of a controller's image decide at its port. Where the controllers are super users, nobody else gets in
-     * before there is an image. Elsewhere a joining controller could never receive one.
+     * Lets the ACLs of a controller's image decide at its port. Where the controllers are super users, nobody else gets
+     * in before there is an image. Elsewhere a joining controller could never receive one.
      */
     static void grantAt(NodeIdentity controller, Supplier<ClusterImage> image) {
         NodeRights rights = controller.trust().rights();

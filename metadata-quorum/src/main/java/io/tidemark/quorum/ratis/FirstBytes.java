@@ -11,8 +11,8 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Tells Kafka clients from nodes on a plain port of a controller. The transport greets each caller as soon as it has the
- * connection, so it receives that only with the first bytes.
+ * Tells Kafka clients from nodes on a controller's port without TLS, and passes the clients to {@link KafkaCaller}.
+ * gRPC greets each caller as soon as it has the connection, so it receives that only with the first bytes.
  */
 final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final InternalProtocolNegotiator.ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();

@@ -17,9 +17,9 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.ByteToMessageDecoder;
 
 /**
- * Answers a Kafka client that has reached the controllers' port, as one with {@code --bootstrap-controller} does. Such a
- * client retries after a closed connection until its timeout, but gives up at this error and shows its text. Only the fixed
- * part of a request's header is read.
+ * Answers a Kafka client that has reached the controllers' port, as one with {@code --bootstrap-controller} does. Such
+ * a client retries after a closed connection until its timeout, but gives up at this error and shows its text. Only the
+ * fixed part of a request's header is read.
  */
 final class KafkaCaller extends ByteToMessageDecoder {
     private static final String ADVICE = "Tidemark's controllers do not speak Kafka's protocol: use --bootstrap-server"

@@ -8,7 +8,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
 
-/** Asks another controller whether it would vote for this one. That changes neither its term nor its vote. */
+/**
+ * Asks another controller whether it would vote for this one. That changes neither its term nor its vote. {@link
+ * Succession} asks before an early election, and {@link SilentMembers} to test a connection.
+ */
 final class PreVote {
     private PreVote() {}
 

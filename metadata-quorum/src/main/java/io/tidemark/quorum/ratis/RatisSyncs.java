@@ -58,9 +58,9 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
     }
 
     /**
-     * Called before Ratis reads its log, all of which it counts as synced. The last process may have ended before a sync
-     * of the open file, or because that sync failed. Linux then keeps the pages as clean, and only a write makes it try
-     * them again. Ratis closes a file only after its sync has succeeded.
+     * Called before Ratis reads its log, all of which it counts as synced. The last process may have ended before a
+     * sync of the open file, or because that sync failed. Linux then keeps the pages as clean, and only a write makes
+     * it try them again. Ratis closes a file only after its sync has succeeded.
      */
     void beforeStart() throws IOException {
         for (Path file : Files.isDirectory(current) ? list(current) : List.<Path>of()) {
@@ -185,8 +185,8 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
     }
 
     /**
-     * Syncs before a vote or the confirmation of a snapshot leaves this controller. A pre-vote promises nothing, and a sync
-     * on a busy disk can take longer than the candidate waits.
+     * Syncs before a vote or the confirmation of a snapshot leaves this controller. A pre-vote promises nothing, and a
+     * sync on a busy disk can take longer than the candidate waits.
      */
     void beforeAnswer(Object request, Object answer) {
         if (request instanceof RequestVoteRequestProto vote && !vote.getPreVote()) {
@@ -196,7 +196,9 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
         }
     }
 
-    /** Returns an interceptor that calls {@link #beforeAnswer}. {@link SyncedNetty} does that for the other transport. */
+    /**
+     * Returns an interceptor that calls {@link #beforeAnswer}. {@link SyncedNetty} does that for the other transport.
+     */
     ServerInterceptor beforeAnswers() {
         return new ServerInterceptor() {
             @Override

@@ -8,7 +8,10 @@ import io.tidemark.quorum.files.RawEntry;
 import java.io.IOException;
 import java.util.List;
 
-/** Computes the state at an index of the metadata log from an intact snapshot and the entries behind it. */
+/**
+ * Computes the state at an index of the metadata log from an intact snapshot and the entries behind it. {@link
+ * SnapshotRepair} rebuilds a lost snapshot with it.
+ */
 final class Replay implements MetadataSource.Visitor {
     /** The term of the wanted entry is unknown; the source must then hold only committed entries up to it. */
     static final long ANY_TERM = -1;
@@ -20,8 +23,8 @@ final class Replay implements MetadataSource.Visitor {
     }
 
     /**
-     * Returns the state after the committed entry with that term and index, or null if the source lacks a part of it. By
-     * Raft's log matching, a log that has this entry has the committed entries before it too.
+     * Returns the state after the committed entry with that term and index, or null if the source lacks a part of it.
+     * By Raft's log matching, a log that has this entry has the committed entries before it too.
      */
     static AppliedState to(MetadataSource source, long term, long index) throws IOException {
         Replay replay = new Replay(latestIntact(source, index));

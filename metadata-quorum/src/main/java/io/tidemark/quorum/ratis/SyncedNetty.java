@@ -10,8 +10,8 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * The server side of {@code quorum.rpc=netty}, with the syncs that must come before an answer (R7.101). That transport has
- * no interceptors, so it is given a stand-in for the server. Ratis creates this class by its name.
+ * The server side of {@code quorum.rpc=netty}, with the syncs that must come before an answer (R7.101). That transport
+ * has no interceptors, so it is given a stand-in for the server. Ratis creates this class by its name.
  */
 public final class SyncedNetty implements RpcType {
     private static final String SYNCS = "tidemark.syncs";

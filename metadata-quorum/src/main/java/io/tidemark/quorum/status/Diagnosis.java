@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The sentences of {@code health} that follow from one image, about the topics that a reader may see. */
+/**
+ * Describes the problems of partitions, brokers, disks and settings that follow from one image, as sentences for the
+ * health check and the console. The caller passes the topics that its reader may see.
+ */
 public final class Diagnosis {
     public static final String NO_CONTROLLER =
             "there is no active controller, so no partition can get a new leader, and no topic can change";

@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Finds the stored settings that have no effect. As in Kafka, requests may set keys that nobody reads, and a controller of
- * an earlier version has stored any value under a key that it did not know.
+ * Finds the stored settings that have no effect. As in Kafka, requests may set keys that nobody reads, and a controller
+ * of an earlier version has stored any value under a key that it did not know.
  */
 final class IdleSettings {
     private static final String NO_EFFECT = "No effect: ";
@@ -83,7 +83,9 @@ final class IdleSettings {
         return topicKey == null ? null : ofTopic(topicKey, value);
     }
 
-    /** All versions have checked the defaults that are no whole numbers. As in Kafka, a limit of size may be any number. */
+    /**
+     * All versions have checked the defaults that are no whole numbers. As in Kafka, a limit of size may be any number.
+     */
     private static boolean isInRange(Key key, String value) {
         return key.range() == null
                 || key.name().equals("log.retention.bytes")

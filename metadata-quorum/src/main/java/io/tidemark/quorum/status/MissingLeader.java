@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says what is known if no controller answered as the active one. A controller that is merely late, or that the tool
- * cannot reach, may be active or follow one.
+ * Tells the status tools whether there may be an active controller although none has answered as such. A controller
+ * that is merely late, or that the tool cannot reach, may be active or follow one.
  */
 final class MissingLeader {
     private MissingLeader() {}

@@ -6,12 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Limits the moves that run at the same time (R7.112). A move occupies the leader, which sends, and the target. */
+/**
+ * Limits the replica moves that run on a broker at the same time (R7.112). A move occupies the leader, which sends, and
+ * the target. {@link Planner} creates one for each pass, and starts only the moves that it admits.
+ */
 final class Admission {
     static final int MOVES_PER_BROKER = 4;
     /** More moves may run while together they have fewer bytes. */
     static final long SMALL_BYTES = 1 << 30;
 
+    /** The number of moves that occupy each broker, by its id; {@link #bytes} has the size of their partitions. */
     private final Map<Integer, Integer> moves = new HashMap<>();
     private final Map<Integer, Long> bytes = new HashMap<>();
 

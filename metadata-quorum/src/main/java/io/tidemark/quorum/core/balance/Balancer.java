@@ -15,11 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The balancer during one term of the active controller: takes the brokers' reports, and runs the passes. Not thread-safe. */
+/**
+ * Decides which replicas and leaders move between brokers, and when deleted topics are purged. It collects the brokers'
+ * load reports, and runs passes: rounds of planning that return commands for the controller. {@code BalancerThread}
+ * keeps one for each term of the active controller. Not thread-safe.
+ */
 public final class Balancer {
 
     static final long PASS_MS = 10_000;
-    /** While moves run, or after an order, a pass may follow this soon; once more for each {@link #LARGE} replicas. */
+    /** The pause between passes while moves run or after a change; once more for each {@link #LARGE} replicas. */
     private static final long SOON_MS = 1_000;
 
     private static final int LARGE = 100_000;
@@ -30,9 +34,12 @@ public final class Balancer {
     private final Loads loads;
     private final FreshReports fresh = new FreshReports();
     private Timers timers;
+    /** The image of the last pass, which ran at {@link #passMs}. */
     private ClusterImage seen = ClusterImage.EMPTY;
     private long passMs;
+    /** True if the next pass should follow soon: moves run, topics were purged, or a missing report has come. */
     private boolean busy;
+    /** The last early purge; null if there was none. */
     private EarlyPurge early;
 
     public Balancer(MonoTime now) {
@@ -41,7 +48,10 @@ public final class Balancer {
         this.passMs = now.ms();
     }
 
-    /** Returns the write rate of the moving partitions that the broker leads or receives. */
+    /**
+     * Takes one part of a broker's load report. Returns the write rate of the moving partitions that the broker leads
+     * or receives.
+     */
     public long reported(ClusterImage image, QuorumQuery.Load part, MonoTime now) {
         busy |= loads.of(image.broker(part.brokerId()), now) == null;
         loads.take(image, part, now);

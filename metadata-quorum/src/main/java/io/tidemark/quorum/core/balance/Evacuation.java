@@ -12,12 +12,18 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
-/** Finds the targets for replicas that have to leave their brokers: steps 1 to 4 of R7.110. */
+/**
+ * Plans the moves of replicas that have to leave their brokers: those of lost and of retiring brokers, those on full
+ * disks, and those of partitions in too few racks (R7.110). {@link Planner} calls it before it evens out loads. It adds
+ * the moves to the {@link Layout}, and reports each obstacle as a sentence for operators.
+ */
 final class Evacuation {
-    /** Fractions of a disk: the limit of a target, the beginning of relief, and the limit in an evacuation. */
+    /** The fraction of its disk up to which a target is filled, and down to which a full disk is relieved. */
     static final double ROOMY = 0.80;
 
+    /** Replicas begin to leave a broker whose disk is fuller than this. */
     static final double FULL = 0.85;
+    /** The limit of a target for the replicas of a lost or retiring broker. */
     static final double BRIM = 0.90;
 
     /** The bytes count twice, because their gaps cost most to close afterwards. */
@@ -158,7 +164,9 @@ final class Evacuation {
         return Math.round(racks);
     }
 
-    /** Prefers the rack with the fewest other replicas, and then the smallest sum of squares. False if no broker fits. */
+    /**
+     * Prefers the rack with the fewest other replicas, and then the smallest sum of squares. False if no broker fits.
+     */
     private boolean move(PlannedPartition part, Node from, MoveReason reason) {
         ToIntFunction<Node> neighbours = to -> part.replicasIn(to.rack) - (to.rack.equals(from.rack) ? 1 : 0);
         Optional<Node> target = !part.movable

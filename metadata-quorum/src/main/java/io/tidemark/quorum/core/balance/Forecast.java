@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Describes a plan for operators, and estimates how long it takes. */
+/**
+ * Turns the result of a balancer pass into the {@link BalanceReport} that operators see: the brokers' loads, the
+ * running and planned moves, their obstacles, and an estimate of the bytes and time left.
+ */
 record Forecast(Layout layout, BalanceSettings settings) {
     private static final int MOST_OBSTACLES = 20;
 
@@ -64,7 +67,7 @@ record Forecast(Layout layout, BalanceSettings settings) {
         return node.report == null || node.report.moveRate() <= 0 ? settings.maxRate() : node.report.moveRate();
     }
 
-    /** What is left of the step at which the plan was cut off. */
+    /** Estimates the bytes of the moves that are missing because the plan was cut off at {@link Layout#MOST_MOVES}. */
     private long unplannedBytes() {
         Move last = layout.planned.get(layout.planned.size() - 1);
         return (long)

@@ -8,11 +8,13 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Holds the passes back for a moment when a broker begins to retire (D13). Every broker reports then, and its last report may
- * show replicas as much smaller than they are.
+ * Makes the {@link Balancer} wait briefly for new load reports when a broker begins to retire (D13). Every broker
+ * reports then, and its previous report may show replicas as much smaller than they are.
  */
 final class FreshReports {
-    /** A broker looks for an occasion to report once a second. One that takes longer must not hold up the retirement. */
+    /**
+     * A broker looks for an occasion to report once a second. One that takes longer must not hold up the retirement.
+     */
     private static final long PATIENCE_MS = 3_000;
 
     private final Set<Integer> awaited = new HashSet<>();

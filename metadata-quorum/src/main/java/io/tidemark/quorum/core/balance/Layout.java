@@ -17,20 +17,25 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The cluster as it will be after all moves, those under way and those planned so far. Lives for one pass. */
+/**
+ * The balancer's model of the cluster as it will be after all moves, those under way and those planned so far. {@link
+ * Planner} builds one for each pass from the image and the reported loads. Each step adds its moves with {@link #plan},
+ * so that later steps see their effect.
+ */
 final class Layout {
     /** Bounds the time of a pass. The next pass plans further. */
     static final int MOST_MOVES = 200;
 
     final ClusterImage image;
     final SortedMap<Integer, Node> nodes = new TreeMap<>();
-    /** The brokers that are present and stay. */
+    /** The brokers that may receive replicas: present, and not retiring. */
     final List<Node> targets;
 
     final List<PlannedPartition> parts = new ArrayList<>();
     final List<Move> running = new ArrayList<>();
     final List<Move> planned = new ArrayList<>();
 
+    /** The mean of each {@link Load} for one target, by ordinal. */
     private final double[] means = new double[Load.values().length];
     /** The replicas of each topic on a broker; counted on first use. */
     private final Map<Node, Map<TopicId, Integer>> topics = new HashMap<>();
@@ -139,7 +144,9 @@ final class Layout {
         return means[load.ordinal()];
     }
 
-    /** How much the sum of squares of relative loads grows if the broker gains (1) or loses (-1) the partition. */
+    /**
+     * Returns the growth of the sum of squares of relative loads if the broker gains (1) or loses (-1) the partition.
+     */
     double growth(Load load, Node node, PlannedPartition part, int sign) {
         // A load whose gaps are all too small to close must not outweigh the others.
         double scale = Math.max(mean(load), load.finest() / LoadEqualizer.BEGINS);

@@ -2,7 +2,10 @@ package io.tidemark.quorum.core.balance;
 
 import java.util.List;
 
-/** The loads that the balancer evens out between brokers. */
+/**
+ * The loads that the balancer evens out between brokers. A gap is the difference between two brokers in one load; each
+ * load says at which gap {@link LoadEqualizer} begins and ends its moves.
+ */
 public enum Load {
     BYTES("the bytes on their disks", 1 << 30),
     WRITES("their write rates", 1e6),
@@ -15,7 +18,7 @@ public enum Load {
 
     /** Completes "the brokers differ in". */
     final String words;
-    /** A smaller gap begins no moves. */
+    /** The smallest gap that can begin moves, in the load's unit: bytes, bytes per second, or a count. */
     final double floor;
 
     Load(String words, double floor) {

@@ -11,14 +11,21 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.Predicate;
 
-/** Closes the gaps between brokers, in the loads of their replicas or of their leaders: steps 5 and 6 of R7.110. */
+/**
+ * Plans the moves of replicas, or the changes of preferred leaders, that even out the brokers (R7.110). A gap is the
+ * difference between two brokers in one {@link Load}; the widest is closed first. {@link Planner} uses it within one
+ * pass, when no more urgent move is planned.
+ */
 final class LoadEqualizer {
-    /** Fractions of the mean load. */
+    /** Moves begin at a gap of more than this fraction of the mean load. */
     static final double BEGINS = 0.20;
 
+    /** Moves that have begun go on until the gaps are down to this fraction. */
     static final double ENDS = 0.10;
 
-    /** The other loads may undo this much of a move's gain. Without a margin, their noise would move replicas for ever. */
+    /**
+     * The other loads may undo this much of a move's gain. Without a margin, their noise would move replicas for ever.
+     */
     private static final double MOST_UNDONE = 0.75;
     /** Among replicas whose scores differ by less, the one wins that spreads its topic. */
     private static final double TIE = 0.01;
@@ -43,6 +50,7 @@ final class LoadEqualizer {
     /** Those of the loads whose gaps are known well enough to be closed. */
     private final List<Load> known;
 
+    /** Caches, by broker and rack, whether any replica of the broker may move to that rack. */
     private final Map<Node, Map<String, Boolean>> openRacks = new HashMap<>();
     /** The pairs of brokers for which this pass has searched in vain, by load. */
     private final Map<Load, BitSet> tried = new EnumMap<>(Load.class);
@@ -166,7 +174,7 @@ final class LoadEqualizer {
         return best;
     }
 
-    /** How much of a load the broker can lose before it comes near to a wide gap with another one of its rack. */
+    /** Returns the load that the broker can lose before it comes near to a wide gap with another one of its rack. */
     private double spare(Load load, Node node) {
         double highest = layout.targets.stream()
                 .filter(other -> other.rack.equals(node.rack))

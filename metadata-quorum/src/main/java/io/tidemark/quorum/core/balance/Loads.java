@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** What the brokers have reported to the active controller. Soft state; not thread-safe. */
+/**
+ * Keeps the brokers' load reports for the {@link Balancer}: the last report of each broker, and the size and average
+ * rates of each partition. They are in memory only, so a new active controller starts without any. Not thread-safe.
+ */
 final class Loads {
     /** Replicas follow a day's rate: a shorter half-life would chase the daily peaks. */
     static final long SLOW_HALF_LIFE_MS = 24 * 3_600_000L;
@@ -23,7 +26,13 @@ final class Loads {
     /** Four reports are missing by then. */
     private static final long STALE_MS = 120_000;
 
-    /** @param logBytes the sum of {@code bytes} */
+    /**
+     * The last complete report of a broker.
+     *
+     * @param epoch the broker epoch of its sender
+     * @param bytes the size of each replica
+     * @param logBytes the sum of {@code bytes}
+     */
     record OfBroker(
             long epoch,
             long atMs,
@@ -38,11 +47,13 @@ final class Loads {
         long bytes;
         long lastWriteRate;
         private long atMs;
+        /** The moving average of the bytes written per second; {@link #served} also counts those read. */
         private double written;
         private double served;
     }
 
     private final Map<Integer, OfBroker> brokers = new HashMap<>();
+    /** The rows so far of reports that come in several parts, by broker. */
     private final Map<Integer, List<ReplicaLoad>> unfinished = new HashMap<>();
     private final Map<PartitionId, OfPartition> partitions = new HashMap<>();
     private final long sinceMs;
@@ -132,7 +143,7 @@ final class Loads {
         return known.served == 0 ? 0 : known.served / share(known.atMs - sinceMs, FAST_HALF_LIFE_MS);
     }
 
-    /** Before that, a gap in the write rates may be one peak. */
+    /** True once the reports span a day. Before that, a gap in the write rates may be one peak. */
     boolean coverADay(MonoTime now) {
         return now.ms() - sinceMs >= SLOW_HALF_LIFE_MS;
     }

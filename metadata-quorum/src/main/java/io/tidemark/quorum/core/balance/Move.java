@@ -3,7 +3,12 @@ package io.tidemark.quorum.core.balance;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.QuorumCommand;
 
-/** A move that is planned or under way. The reason NONE cancels it. */
+/**
+ * A move of one replica between brokers, planned or under way. With the reason LEADERS only the preferred leader
+ * changes, and the reason NONE cancels a running move.
+ *
+ * @param why the reason in words, for operators
+ */
 record Move(PlannedPartition part, Node from, Node to, MoveReason reason, String why) {
     Move(PlannedPartition part, Node from, Node to, MoveReason reason) {
         this(part, from, to, reason, words(reason, from));

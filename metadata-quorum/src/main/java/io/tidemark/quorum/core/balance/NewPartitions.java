@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Remembers the partitions that the controller has just placed, so that evening out takes older ones. Their loads are not
- * known yet, and clients that are just finding a leader cope badly with its change. Immutable.
+ * Remembers the partitions that the controller has just placed, so that evening out takes older ones. Their loads are
+ * not known yet, and clients that are just finding a leader cope badly with its change. Immutable.
  *
  * @param seen the image of the last pass; null before the first
  * @param targets the brokers that could get replicas in the last pass

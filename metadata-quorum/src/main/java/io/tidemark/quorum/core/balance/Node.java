@@ -5,12 +5,16 @@ import io.tidemark.model.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One broker in a {@link Layout}. */
+/**
+ * One broker in the balancer's {@link Layout}, with the replicas, loads and disk use that it will have once all running
+ * and planned moves have ended. Lives for one pass.
+ */
 final class Node {
     final int id;
     /** Null if the broker is not registered. */
     final String rack;
 
+    /** True if the broker is registered and active. */
     final boolean present;
     final boolean retiring;
     /** Null if it has not reported. */
@@ -48,8 +52,8 @@ final class Node {
     }
 
     /**
-     * True if one of its directories stays below that fraction with the replica. So must the broker as a whole, unless the
-     * replica has to leave its own broker: a large full disk must not keep it from a small empty one.
+     * True if one of its directories stays below that fraction with the replica. So must the broker as a whole, unless
+     * the replica has to leave its own broker: a large full disk must not keep it from a small empty one.
      */
     boolean hasRoom(PlannedPartition part, double limit) {
         return room.takes(part, limit)
@@ -71,12 +75,12 @@ final class Node {
         return load == Load.BYTES ? size : 1;
     }
 
-    /** The load that a mean broker would feel in its place. */
+    /** Returns the load in a form that compares between brokers: bytes are scaled to a disk of the mean size. */
     double level(Load load) {
         return load(load) / weight(load);
     }
 
-    /** A hidden topic is about to go, so it is no reason to move others. */
+    /** Adds (1) or removes (-1) a partition's loads. A hidden (deleted) topic is about to go, and does not count. */
     void count(List<Load> which, PlannedPartition part, int sign) {
         if (!part.topic.hidden()) {
             for (Load load : which) {

@@ -4,7 +4,10 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.Objects;
 
-/** One partition in a {@link Layout}. */
+/**
+ * One partition in the balancer's {@link Layout}: its size, its rates in bytes per second, and the brokers that will
+ * have its replicas once its move has ended. Lives for one pass.
+ */
 final class PlannedPartition {
     final TopicState topic;
     final PartitionState state;
@@ -42,7 +45,7 @@ final class PlannedPartition {
                 && state.isr().size() == replicas.length;
     }
 
-    /** -1 if the broker has no replica. */
+    /** Returns the broker's index in {@link #replicas}; -1 if it has no replica. */
     int placeOf(Node node) {
         for (int i = 0; i < replicas.length; i++) {
             if (replicas[i] == node) {

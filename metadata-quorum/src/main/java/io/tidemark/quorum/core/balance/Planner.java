@@ -17,9 +17,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** One pass of the balancer: decides which steps are due, and takes them in the order of R7.110. Changes none of its inputs. */
+/**
+ * Runs one pass of the {@link Balancer}, and returns its commands and a report. It plans in this order: replace lost
+ * brokers, empty retiring ones, relieve full disks, spread over racks, even out replicas, even out leaders (R7.110). It
+ * changes none of its inputs, so it also serves to show a plan without acting.
+ */
 final class Planner {
+    /** Nothing is evened out for this long after a broker has returned. */
     static final long CALM_MS = 5 * 60_000L;
+    /** A gap between the loads of two brokers must stay wide for this long before moves begin. */
     static final long WIDE_MS = 10 * 60_000L;
     /** A broker is new while it has less than this fraction of the mean number of replicas. */
     private static final double NEW = 0.1;
@@ -31,8 +37,10 @@ final class Planner {
     private final Timers timers;
     private final BalanceSettings settings;
     private final long nowMs;
+    /** False if the balancer only advises or is paused. */
     private final boolean acts;
     private final boolean knowsWriteRates;
+    /** Sentences for operators about the moves that cannot be made, or not yet. */
     private final List<String> obstacles = new ArrayList<>();
 
     private Planner(ClusterImage image, Loads loads, Timers timers, MonoTime now, WallTime wall) {

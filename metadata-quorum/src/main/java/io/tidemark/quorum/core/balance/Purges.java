@@ -15,7 +15,11 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** Decides which deleted topics go for good (R7.87). */
+/**
+ * Decides in each pass of the {@link Balancer} which deleted topics are purged. A deleted topic stays hidden, and can
+ * be restored, until its time is over. The oldest go earlier if hidden topics have too many partitions or a disk is
+ * nearly full (R7.87).
+ */
 final class Purges {
     static final int MOST_HIDDEN_PARTITIONS = 10_000;
     static final String TIME_IS_OVER = "the time for a restore is over";

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Plans where the replicas of the disks that brokers have given up are rebuilt (D8). */
+/**
+ * Chooses another directory of the same broker for each replica on a failed disk that was given up; the replica is then
+ * copied from its leader (D8). {@link Planner} calls it in each pass. Partitions with the smallest ISR go first.
+ */
 final class Rebuilds {
     private static final int MOST_AT_ONCE = 1_000;
 

@@ -17,11 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The free space in each directory of one broker, less what the copies under way and the planned ones still need (D13). A log
- * is in one directory, so the sum of a broker's disks says nothing about where it fits. Lives for one pass.
+ * The free space in each directory of one broker, less what the copies under way and the planned ones still need (D13).
+ * A log is in one directory, so the sum of a broker's disks says nothing about where it fits. Lives for one pass.
  */
 final class Room {
-    /** A replica whose move has just failed for room needs this fraction of a disk more, so that it is not tried in a loop. */
+    /**
+     * A replica whose move has just failed for room needs this fraction of a disk more, so that it is not tried in a
+     * loop.
+     */
     private static final double MARGIN_AFTER_FAILURE = 0.02;
 
     /** @param left the bytes that are still to be written */
@@ -33,13 +36,14 @@ final class Room {
     private final long wallMs;
     /** The directories that are online, by id. */
     private final Map<String, DirectoryLoad> directories = new HashMap<>();
-    /** Those that are not cordoned. */
+    /** The directories that take new replicas: online, and not cordoned. */
     private final List<DirectoryLoad> open = new ArrayList<>();
-    /** Bytes, by file system. */
+    /** The bytes set aside for running and planned copies, by file system. */
     private final Map<String, Long> promised = new HashMap<>();
 
     private final List<Copy> copies = new ArrayList<>();
     private final Map<PlannedPartition, Long> waiting = new LinkedHashMap<>();
+    /** Null until the first {@link #take}, and for a broker with one plain directory. */
     private DiskChoice choice;
 
     /** @param reported null if the broker has not reported */
@@ -85,7 +89,9 @@ final class Room {
         }
     }
 
-    /** Gives the copies under way their room; first those that have begun. Call this after the last {@link #catchesUp}. */
+    /**
+     * Gives the copies under way their room; first those that have begun. Call this after the last {@link #catchesUp}.
+     */
     void shareOut(Map<PartitionId, Long> held) {
         if (disks != null) {
             for (Map.Entry<PartitionId, Site> site : disks.sites()) {
@@ -106,7 +112,10 @@ final class Room {
         }
     }
 
-    /** Returns the copies under way that would reach the reserve of their directory, with the bytes that they still need. */
+    /**
+     * Returns the copies under way that would reach the reserve of their directory, with the bytes that they still
+     * need.
+     */
     Map<PlannedPartition, Long> waiting() {
         return waiting;
     }

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Watches the moves under way: cancels those that cannot end, and frees those that wait for a lost broker (R7.111). */
+/**
+ * Checks the balancer's running moves at the start of each pass: cancels those that cannot end, and lets those end that
+ * have made their copy and only wait for a lost broker (R7.111).
+ */
 public final class RunningMoves {
     static final long STALLED_MS = 10 * 60_000L;
     /** A restart of the target takes less, and keeps what it has copied. */

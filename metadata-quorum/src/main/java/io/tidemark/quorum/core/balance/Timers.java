@@ -10,23 +10,30 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The planner's memory between passes. A pass changes only its own {@link #copy}. Times are monotonic milliseconds. */
+/**
+ * The state that {@link Planner} carries from one pass of the balancer to the next: how long brokers have been absent,
+ * loads uneven and moves without progress. A pass changes only its own {@link #copy}. Times are monotonic milliseconds.
+ */
 final class Timers {
     /** The bytes that the target of a move has, and since when. */
     record Progress(int target, long bytes, long sinceMs) {}
 
+    /** The time at which this controller's balancer started. */
     final long beganMs;
     final Map<Integer, Long> absentSince = new HashMap<>();
     final Map<Integer, Long> returnedAt = new HashMap<>();
-    /** A new epoch shows a restart that fell between two passes. */
+    /** The last broker epoch of each broker. A new one shows a restart that fell between two passes. */
     final Map<Integer, Long> epochs = new HashMap<>();
     /** Brokers whose disks were too full, and have not come down yet. */
     final Set<Integer> relieved = new HashSet<>();
-    /** For EVEN and LEADERS: since when a gap is too wide, and whether moves have begun to close it. */
+    /** For EVEN and LEADERS: the time since which the loads of two brokers differ too much. */
     final Map<MoveReason, Long> wideSince = new EnumMap<>(MoveReason.class);
 
+    /** The steps, of EVEN and LEADERS, that are evening out loads, and go on without another wait. */
     final Set<MoveReason> evening = EnumSet.noneOf(MoveReason.class);
-    /** If there are any, only these new brokers receive replicas: the gaps between the others were no reason to begin. */
+    /**
+     * If there are any, only these new brokers receive replicas: the gaps between the others were no reason to begin.
+     */
     final Set<Integer> filling = new HashSet<>();
 
     final Map<PartitionId, Progress> progress = new HashMap<>();
@@ -57,7 +64,7 @@ final class Timers {
         return copy;
     }
 
-    /** A broker without replicas is new, whatever it was before. */
+    /** Notes absences and returns. A broker without replicas counts as new, not as returned. */
     void seeBrokers(Layout layout, long nowMs) {
         Stream.of(absentSince, returnedAt, epochs)
                 .forEach(times -> times.keySet().retainAll(layout.nodes.keySet()));

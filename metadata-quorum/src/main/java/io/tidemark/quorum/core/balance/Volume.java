@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * One file system of a broker with the logs on it, as last reported. Only a purge of these logs makes room there (R7.87).
+ * One file system of a broker with the logs on it, as last reported. Only a purge of these logs makes room there
+ * (R7.87).
  *
  * @param directories the ids of its data directories
  * @param figures of the directory that needs room most
@@ -55,7 +56,7 @@ record Volume(Set<String> directories, DirectoryLoad figures, Map<PartitionId, L
                     .orElse(null);
             Map<PartitionId, Long> here = byVolume.size() == 1 ? logs : new HashMap<>(logs);
             if (byVolume.size() > 1) {
-                // The metadata has no site for a log that the broker is about to delete.
+                // The metadata has no directory for a log that the broker is about to delete.
                 here.keySet()
                         .removeIf(id -> image.partitionsOf(broker).contains(id)
                                 ? !ids.contains(disks.site(id).directory())
