@@ -10,9 +10,9 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 
 /**
- * Finds the lines of a file that ask for a login, TLS or ACLs, and that a later line with the same key turns off (U4.13).
- * That happens to a key that somebody adds at the top of a long file. A later line may still change an address, because
- * that is the usual way to open a node to other machines.
+ * Finds the lines of a file that ask for a login, TLS or ACLs, and that a later line with the same key turns off
+ * (U4.13). That happens to a key that somebody adds at the top of a long file. A later line may still change an
+ * address, because that is the usual way to open a node to other machines.
  */
 public final class CancelledSafeguards {
     /** The scripts write these comments above lines that are meant to override others. */

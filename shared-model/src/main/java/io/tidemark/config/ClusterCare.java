@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The settings of the balancer and of undo with which a new cluster begins. The cluster keeps them from its first entry on,
- * so one that an earlier version has founded has none: it only advises, and erases deleted topics at once.
+ * The settings of the balancer and of undo with which a new cluster begins. The cluster keeps them from its first entry
+ * on, so one that an earlier version has founded has none: it only advises, and erases deleted topics at once.
  */
 public record ClusterCare(Map<String, String> settings) {
     /** The values of {@code balance.mode}. */

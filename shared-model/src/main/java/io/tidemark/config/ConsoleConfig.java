@@ -96,7 +96,9 @@ public record ConsoleConfig(
         return names;
     }
 
-    /** Prefers a password to a certificate, which few browsers have, and a listener of clients to that of the brokers. */
+    /**
+     * Prefers a password to a certificate, which few browsers have, and a listener of clients to that of the brokers.
+     */
     private static Listener usualListener(Listeners listeners, SecurityConfig security) {
         return Collections.max(
                 listeners.bound(),

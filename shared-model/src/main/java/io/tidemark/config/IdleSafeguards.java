@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Refuses the known keys that ask for protection and would have no effect on the ports of this node (U4.13). */
+/**
+ * Finds the known security keys that would have no effect on the ports of this node, such as a key store without a TLS
+ * listener. {@link IgnoredSecurity} refuses the node's file for them (U4.13).
+ */
 record IdleSafeguards(ConfigReader reader, OwnPorts ports) {
     private static final Set<String> CLIENT_AUTH_VALUES = Set.of("", "none", "requested", "required");
 

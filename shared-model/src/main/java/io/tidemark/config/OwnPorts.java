@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The protection that the ports of a node have, with which its other settings are compared.
+ * The security protocols of a node's ports. {@link IgnoredSecurity} compares the other settings with them, to find
+ * those that would have no effect.
  *
  * @param clients the broker's listeners; none if the node is only a controller
  * @param quorum the protocol of the controllers' port
@@ -47,8 +48,8 @@ record OwnPorts(
     }
 
     /**
-     * True if a port has such a protocol. A controller's file may hold keys for the brokers, so there the listeners of the
-     * map count too, and all protocols if the file has no map.
+     * True if a port has such a protocol. A controller's file may hold keys for the brokers, so there the listeners of
+     * the map count too, and all protocols if the file has no map.
      */
     boolean offer(Predicate<SecurityProtocol> wanted) {
         return !known
@@ -65,7 +66,9 @@ record OwnPorts(
                 : clients.stream().map(Listener::protocol).anyMatch(wanted);
     }
 
-    /** True if a socket that is bound to {@code host} can be reached only where one that is bound to {@code limit} can. */
+    /**
+     * True if a socket that is bound to {@code host} can be reached only where one that is bound to {@code limit} can.
+     */
     static boolean isWithin(String host, String limit) {
         if (Safeguards.isEverywhere(limit) || host.equalsIgnoreCase(limit) || Loopback.is(host)) {
             return true;

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The keys that ask for a login, TLS, ACLs or a narrower address, and the values with which they do. A node does not start
- * if it would ignore such a request (U4.13).
+ * The keys that ask for a login, TLS, ACLs or a narrower address, and the values with which they do. A node does not
+ * start if it would ignore such a request (U4.13).
  */
 public final class Safeguards {
     static final String CLIENT_AUTH = "ssl.client.auth";

@@ -64,8 +64,8 @@ public final class SavedText {
     }
 
     /**
-     * Replaces {@code ~/} at the start of each path among these values by the home directory. A path that exists below a
-     * folder named {@code ~} stays, because earlier releases have stored data there.
+     * Replaces {@code ~/} at the start of each path among these values by the home directory. A path that exists below
+     * a folder named {@code ~} stays, because earlier releases have stored data there.
      */
     public static Map<String, String> withHome(Map<String, String> values) {
         String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));

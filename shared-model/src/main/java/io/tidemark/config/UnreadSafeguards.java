@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Refuses the unknown keys that ask for protection (U4.13): misspelt keys, and those of other products and images. No list
- * can have them all, so the words of the key and the form of its value decide.
+ * Refuses the unknown keys that ask for protection (U4.13): misspelt keys, and those of other products and images. No
+ * list can have them all, so the words of the key and the form of its value decide.
  */
 record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
     /** Keys of ZooKeeper, and of the clients and servers inside plug-ins. None is about a port of this node. */

@@ -3,7 +3,7 @@ package io.tidemark.model;
 import java.util.OptionalLong;
 
 /**
- * How far a group is behind in one partition.
+ * The lag of a group in one partition, in records and in time.
  *
  * @param records the offsets from the first unread record to the high watermark. This is an upper bound where markers,
  *     aborted records or compacted ones lie behind that record

@@ -52,7 +52,7 @@ public record Settlement(long settledTo, long purgedTo) {
     }
 
     /**
-     * G3.5: like {@link #admits}, for batches in the middle of this log. Each side must be settled as far as the other
+     * Like {@link #admits}, for batches in the middle of this log (G3.5). Each side must be settled as far as the other
      * one may be purged, even if this log is not {@link #sound}.
      */
     public boolean admitsInside(Settlement batches) {
@@ -60,7 +60,7 @@ public record Settlement(long settledTo, long purgedTo) {
     }
 
     /**
-     * G1.33: returns the settlement with which a follower appends its leader's batches at {@code end}. Returns null if
+     * Returns the settlement with which a follower appends its leader's batches at {@code end} (G1.33). Returns null if
      * it may have values whose tombstones the leader has removed, so that it must start over.
      */
     public Settlement copying(Settlement leader, long logStart, long end) {

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Tries the directories of a node in turn, since any of several may be blank, broken or hanging (D6). */
+/**
+ * Reads a node's identity from the first of its data directories that has one, since any of several may be blank,
+ * broken or hanging (D6).
+ */
 public final class AnyDirectory {
     private AnyDirectory() {}
 

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the weak spots of the file from which this process runs its node (U4.4, U4.10). */
+/**
+ * Warns of security gaps and exposed secrets in the properties file of this process's node, at the start and on the
+ * health port (U4.4, U4.10).
+ */
 public final class FileWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(FileWarnings.class);
 

@@ -13,7 +13,10 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Reads and changes an {@link OwnResource} with Kafka's admin client. */
+/**
+ * Sends Tidemark's own commands for deleted topics, the balancer and disks through Kafka's admin client, as reads and
+ * changes of the settings that {@link OwnResource} names.
+ */
 public record OwnAdmin(Admin admin) {
     /** Returns JSON. */
     public KafkaFuture<String> describe(String resource) {
@@ -40,8 +43,8 @@ public record OwnAdmin(Admin admin) {
     }
 
     /**
-     * Makes the deletion of a tool's own topic erase it at once. Ends without an error also if the cluster refuses, as one
-     * without undo does.
+     * Makes the deletion of a tool's own topic erase it at once. Ends without an error also if the cluster refuses, as
+     * one without undo does.
      */
     public CompletableFuture<Void> forgoUndo(String topic) {
         CompletableFuture<Void> answered = new CompletableFuture<>();

@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Gets a node's port back from the console of another broker on the same machine. A console opens its default port without
- * being asked to, so it closes that port when a process of its machine sends {@link #LINE} there.
+ * Gets a node's port back from the console of another broker on the same machine. A console opens its default port
+ * without being asked to, so it closes that port when a process of its machine sends {@link #LINE} there.
  */
 public final class PortClaim {
     /** Neither HTTP nor TLS, so no browser and no HTTP proxy can send it. scripts/lib.sh has it too. */

@@ -5,7 +5,8 @@ import java.time.ZoneId;
 import java.util.function.Function;
 
 /**
- * A place in each partition: its start, its end, an offset, or a time.
+ * A position that a user gives for reading or seeking, and that applies to each partition: its start, its end, an
+ * offset, or a time.
  *
  * @param offset counts from the end if it is negative
  * @param time null for an offset

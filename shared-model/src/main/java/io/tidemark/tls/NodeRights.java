@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
-/** Decides as Kafka does whether a certificate of any name belongs to a node (U4.12). A strict node grants nothing. */
+/**
+ * Decides as Kafka does whether the holder of a certificate may act as a node, whatever its name: as a super user, or
+ * with CLUSTER_ACTION (U4.12). A node in strict security mode grants nothing this way.
+ */
 public final class NodeRights {
     /** Looks up CLUSTER_ACTION in the ACLs. */
     public interface Acls {

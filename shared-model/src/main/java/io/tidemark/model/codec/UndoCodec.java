@@ -17,7 +17,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.SavedOffset;
 import java.util.List;
 
-/** Encodes and decodes the records, commands and values of undo. */
+/** Encodes and decodes the records, commands and values with which deleted topics are kept, restored and purged. */
 final class UndoCodec {
     private UndoCodec() {}
 

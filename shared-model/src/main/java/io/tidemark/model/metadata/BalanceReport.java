@@ -3,7 +3,8 @@ package io.tidemark.model.metadata;
 import java.util.List;
 
 /**
- * What the balancer sees, does and waits for. Rates are bytes per second.
+ * The balancer's report for operators: the brokers' loads, its moves, and the obstacles to further ones. The active
+ * controller builds it for {@code tidemark balance} and the console. Rates are bytes per second.
  *
  * @param mode on, advise or paused
  * @param moves those under way, and the next ones

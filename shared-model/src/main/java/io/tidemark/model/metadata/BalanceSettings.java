@@ -5,10 +5,12 @@ import io.tidemark.model.WallTime;
 import java.util.Map;
 
 /**
- * The cluster's settings of the balancer.
+ * The cluster's settings of the balancer. They are read from the cluster's default configuration in the image.
  *
  * @param on false if it only advises
  * @param pausedUntilMs wall clock
+ * @param replaceAfterMs the absence after which a broker's replicas are replaced
+ * @param maxRate the limit for the copies of moves, in bytes per second
  */
 public record BalanceSettings(boolean on, long pausedUntilMs, long replaceAfterMs, long maxRate) {
     public static final String MODE = "balance.mode";

@@ -6,7 +6,8 @@ import org.organicdesign.fp.collections.ImMap;
 import org.organicdesign.fp.collections.PersistentHashMap;
 
 /**
- * The data directories of one broker, and the site of each of its replicas. Immutable.
+ * The data directories of one broker in the metadata, and the {@link Site} of each of its replicas: the directory that
+ * has its log. Immutable.
  *
  * @param revision of the last {@link QuorumCommand.ReportDisks} of the registered incarnation; 0 before the first
  * @param first the directory of the replicas that have no site, because the broker got them while it had no other

@@ -9,11 +9,15 @@ import java.util.function.Consumer;
 import org.organicdesign.fp.collections.ImMap;
 import org.organicdesign.fp.collections.PersistentHashMap;
 
-/** The data directories of all brokers that have had several, or a cordoned one. Immutable. */
+/**
+ * The part of the cluster image with the data directories of all brokers that have had several, or a cordoned one. Any
+ * other broker has one plain directory, and no entry here. Immutable.
+ */
 public final class ClusterDisks {
     static final ClusterDisks EMPTY = new ClusterDisks(PersistentHashMap.empty(), 0);
 
     private final ImMap<Integer, BrokerDisks> brokers;
+    /** The sum of the {@link StateDigest}s of all entries. */
     private final long digest;
 
     private ClusterDisks(ImMap<Integer, BrokerDisks> brokers, long digest) {

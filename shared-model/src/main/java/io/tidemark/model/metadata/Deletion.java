@@ -4,7 +4,8 @@ import io.tidemark.model.TopicId;
 import java.util.List;
 
 /**
- * The last deletion of a topic that is hidden now, or was restored (R7.84).
+ * The last deletion of a topic that is hidden now, or was restored (R7.84). A hidden topic is deleted for clients, but
+ * keeps its logs until it is purged.
  *
  * @param turn counts the deletions and restores of the topic
  * @param names all names under which it was deleted, the newest last: an absent broker may have its logs under any

@@ -20,6 +20,7 @@ public final class DiskChoice {
 
     private final List<DiskState> disks;
     private final long nowMs;
+    /** The bytes that new replicas are expected to take, by directory id. */
     private final Map<String, Long> promised = new HashMap<>();
 
     /** @param nowMs wall clock */
@@ -64,7 +65,10 @@ public final class DiskChoice {
         return best;
     }
 
-    /** Once more is promised than there is, the disks get replicas in proportion to their room, and not in equal numbers. */
+    /**
+     * Once more is promised than there is, the disks get replicas in proportion to their room, and not in equal
+     * numbers.
+     */
     private double score(DiskState disk) {
         long taken = promised.getOrDefault(disk.id(), 0L);
         return taken < room(disk) ? room(disk) - taken : -(taken + 1.0) / (room(disk) + 1);

@@ -1,8 +1,8 @@
 package io.tidemark.model.metadata;
 
 /**
- * The one measure of a disk's fill (D12). It is the {@code Use%} of {@code df}: the capacity is what is used plus what is free
- * for this user, so the blocks that a file system keeps for root count as neither. All sizes are bytes.
+ * The one measure of a disk's fill (D12). It is the {@code Use%} of {@code df}: the capacity is what is used plus what
+ * is free for this user, so the blocks that a file system keeps for root count as neither. All sizes are bytes.
  */
 public final class DiskFill {
     private static final long MOST_AUTOMATIC_RESERVE = 2L << 30;

@@ -3,8 +3,9 @@ package io.tidemark.model.metadata;
 import java.util.List;
 
 /**
- * A broker's report of one data directory. The evidence counts only in a {@link QuorumCommand.RegisterBroker}, which
- * explains it.
+ * A broker's report of one data directory to the active controller. {@code previousBrokerEpoch}, {@code nothingCut} and
+ * {@code doubts} are evidence of whether its logs are intact. They count only in a {@link
+ * QuorumCommand.RegisterBroker}, which explains them.
  *
  * @param logs all its logs if the directory has just been opened; else none
  */

@@ -3,7 +3,7 @@ package io.tidemark.model.metadata;
 import java.util.Locale;
 
 /**
- * One data directory of a broker.
+ * One data directory of a broker as the metadata records it, from the broker's last {@link DiskReport}.
  *
  * @param path "" if the broker has not told it
  * @param cordoned true if it takes no new replicas (D10)

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Describes one data directory, and counts its replicas. One that moves counts for its source.
+ * Describes one data directory for the status tools and the console, and counts its replicas. A replica that moves
+ * between directories counts for its source.
  *
  * @param state as {@link DiskState.Status#words}
  * @param diskBytes as last reported, like {@code diskFreeBytes}; 0 if unknown

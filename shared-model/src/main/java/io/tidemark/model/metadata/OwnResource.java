@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Kafka has no requests for undo and balancing. So tools read and change these two resources as if they were the settings
- * of topics, with the login and the retries of any admin client. A description is JSON, cut into values whose keys sort.
+ * Names the pseudo-resources and keys of Tidemark's own commands for deleted topics, the balancer and disks. Kafka has
+ * no requests for these, so tools read and change them as if they were settings, with the login and the retries of any
+ * admin client. A description is JSON, cut into values whose keys sort.
  */
 public final class OwnResource {
     /** Describes as a list of {@link DeletedTopic}. */
@@ -27,13 +28,19 @@ public final class OwnResource {
     /** Takes a topic, or nothing for all. */
     public static final String UNPIN = "unpin";
 
-    /** These are keys of a broker's own resource, so that they reach that broker. Each takes the path of a data directory. */
+    /**
+     * These are keys of a broker's own resource, so that they reach that broker. Each takes the path of a data
+     * directory.
+     */
     public static final String DISK_ONLINE = "~disk.online";
 
     public static final String DISK_FORMAT = "~disk.format";
     public static final String DISK_FORGET = "~disk.forget";
     public static final String DISK_DRAIN = "~disk.drain";
-    /** Changes nothing, and fails with REASSIGNMENT_IN_PROGRESS while the directory has replicas, also of deleted topics. */
+    /**
+     * Changes nothing, and fails with REASSIGNMENT_IN_PROGRESS while the directory has replicas, also of deleted
+     * topics.
+     */
     public static final String DISK_EMPTY = "~disk.empty";
 
     /** DescribeLogDirs shows a client with this id the logs of deleted topics too, under their {@link HiddenName}. */

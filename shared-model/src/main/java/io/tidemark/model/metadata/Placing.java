@@ -1,7 +1,8 @@
 package io.tidemark.model.metadata;
 
 /**
- * Who places the replicas of a partition.
+ * Records in a partition's state whether a client has chosen its replicas, and whether the balancer is moving one. The
+ * balancer moves a pinned partition only to empty a broker or to relieve a full disk.
  *
  * @param pinned true if a client has chosen them (R7.113)
  * @param move NONE unless the reassignment in progress is the balancer's

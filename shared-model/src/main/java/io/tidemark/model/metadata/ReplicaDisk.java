@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Describes where a broker keeps one replica. Directories have their {@link DiskState#name}.
+ * Describes for operators in which data directory a broker keeps one replica. Directories have their {@link
+ * DiskState#name}.
  *
  * @param movingTo null without a move
  * @param offlineDisk the one of the two that is offline, and the replica with it; else null

@@ -1,7 +1,8 @@
 package io.tidemark.model.metadata;
 
 /**
- * An offset that a group had committed when its topic was deleted (R7.86).
+ * An offset that a group had committed when its topic was deleted (R7.86). The metadata keeps it, so that the group can
+ * go on from there after a restore.
  *
  * @param offset -1 removes the saved one
  * @param timeMs a time at which this was the group's offset

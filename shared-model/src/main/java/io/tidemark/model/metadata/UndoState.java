@@ -10,7 +10,10 @@ import java.util.Set;
 import org.organicdesign.fp.collections.ImMap;
 import org.organicdesign.fp.collections.PersistentHashMap;
 
-/** What a restore needs besides the topics themselves: their deletions, and the saved offsets. Immutable. */
+/**
+ * The part of the cluster image that the restore of a deleted topic needs besides the topic itself: its {@link
+ * Deletion}, and the saved offsets of its groups. Immutable.
+ */
 public final class UndoState {
     static final UndoState EMPTY = new UndoState(PersistentHashMap.empty(), PersistentHashMap.empty(), 0);
 
@@ -18,6 +21,7 @@ public final class UndoState {
     /** By topic, group and partition. No inner map is empty. */
     private final ImMap<TopicId, ImMap<String, ImMap<Integer, SavedOffset>>> offsets;
 
+    /** The sum of the {@link StateDigest}s of all deletions and offsets. */
     private final long digest;
 
     private UndoState(
