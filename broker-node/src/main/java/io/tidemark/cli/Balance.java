@@ -11,6 +11,10 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark balance}: prints the report of the balancer, which moves replicas and leaders between brokers.
+ * An optional action first sets its mode, pauses it, or lets it move partitions that were placed by hand.
+ */
 @Command(
         name = "balance",
         description = "Shows the brokers' loads, the balancer's next moves, the time left, and what is in its way.",

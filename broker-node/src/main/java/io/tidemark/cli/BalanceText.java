@@ -5,7 +5,10 @@ import io.tidemark.model.metadata.BalanceReport;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Puts the balancer's report into lines. */
+/**
+ * Formats the balancer's report for {@code tidemark balance}: a summary, the load of each broker, the first moves and
+ * the obstacles. {@link Retire} shows the summary as its progress.
+ */
 final class BalanceText {
     private static final int MOVES = 10;
 

@@ -12,7 +12,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Explains what clients suffer on a partition, from the facts that every client can get. */
+/**
+ * Explains why a partition refuses clients or lacks replicas, such as a missing leader or an ISR below the min ISR.
+ * Commands add these sentences to their tables and errors. They rest only on metadata that any client can request.
+ */
 final class Causes {
     private Causes() {}
 

@@ -18,7 +18,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** Runs a command of {@code tidemark}. The launcher of that name answers {@code --help} and calls the scripts itself. */
+/**
+ * The main class of the commands of {@code tidemark} that are written in Java. It parses the arguments, runs the
+ * command, and turns a failure into one line and an exit status. The launcher, a shell script named {@code tidemark},
+ * starts this class; it answers {@code tidemark --help} and runs the scripted commands itself.
+ */
 @Command(name = "tidemark")
 public final class CliMain {
     private static final Map<String, Class<?>> COMMANDS = Map.of(
@@ -78,7 +82,7 @@ public final class CliMain {
         return status;
     }
 
-    /** Has only the command {@code first} if that is one, because reading the options of all takes time. */
+    /** Builds the parser. If {@code first} names a command, only that one is added, which shortens the start. */
     static CommandLine parser(Terminal terminal, String first) {
         CommandLine parser = new CommandLine(new CliMain(terminal));
         new TreeMap<>(COMMANDS).forEach((name, type) -> {

@@ -17,7 +17,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** A command that talks to a cluster. Holds the options that choose the cluster, and prints the result. */
+/**
+ * The base class of the commands that act as a client of a cluster. It takes the address and the login from options,
+ * environment or inventory, connects, and passes the {@link Cluster} to the subclass. Results are printed as text, or
+ * as JSON with {@code --json}.
+ */
 abstract class ClientCommand implements Callable<Integer> {
     private static final String LOCAL = "127.0.0.1:9092";
 
@@ -66,7 +70,7 @@ abstract class ClientCommand implements Callable<Integer> {
     /** Throws {@link Failure#ofUsage} if the arguments cannot work on any cluster. */
     void checkUsage() {}
 
-    /** Returns properties of the client that the user's own override. */
+    /** Returns this command's defaults for the client's properties. The user's properties take precedence. */
     Map<String, String> defaults() {
         return Map.of();
     }

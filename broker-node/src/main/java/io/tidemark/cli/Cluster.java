@@ -37,18 +37,24 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** A cluster that has answered, with the questions that several commands ask it. Methods throw Failure or KafkaException. */
+/**
+ * The connection of one command to a cluster: an admin client, the properties for further clients, and the lookups that
+ * several commands share. {@link ClientCommand} opens and closes it. Lookups block, and throw {@link Failure} or
+ * KafkaException.
+ */
 final class Cluster implements AutoCloseable {
     static final String SERVERS = "bootstrap.servers";
     static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
+    /** After this time without a first response, {@link Reachability} probes for the cause. */
     private static final long SUSPICIOUS_MS = 1_000;
 
     final Admin admin;
     final Duration timeout;
     private final Map<String, String> settings;
     private final Terminal terminal;
+    /** The live brokers at the time of connecting; never refreshed. */
     private final KafkaFuture<Collection<Node>> brokers;
 
     private Cluster(Map<String, String> settings, Duration timeout, Terminal terminal) {
@@ -151,7 +157,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Returns nothing if the user lacks the right, the cluster the request, or the topic is gone. */
+    /** Awaits the answer. Returns nothing if the request is unauthorized or unsupported, or its topic is gone. */
     <T> Optional<T> ifAllowed(KafkaFuture<T> answer) {
         try {
             return Optional.of(await(answer));

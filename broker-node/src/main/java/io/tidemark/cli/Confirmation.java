@@ -8,7 +8,10 @@ import java.io.InputStreamReader;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Asks before a command destroys something. */
+/**
+ * Asks the user for consent before a command destroys data. A command includes it as a picocli mixin, which adds the
+ * option {@code --yes}.
+ */
 final class Confirmation {
     @Option(
             names = {"-y", "--yes"},

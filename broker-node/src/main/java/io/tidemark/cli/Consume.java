@@ -25,6 +25,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark consume}: prints the records of a topic until a count or a position is reached, or the user
+ * interrupts. With {@code --group} it joins that group, and commits an offset only after printing its record.
+ */
 @Command(
         name = "consume",
         description = "Prints the committed records of a topic, and waits for more.",
@@ -73,6 +77,7 @@ final class Consume extends ClientCommand {
 
     private final AtomicLong printed = new AtomicLong();
     private final boolean toFile = Files.isRegularFile(Path.of("/dev/stdout"));
+    /** True while the consumer has partitions. Without any, it would seem to have reached all limits. */
     private boolean assigned;
 
     @Override
@@ -104,7 +109,7 @@ final class Consume extends ClientCommand {
                     + Instant.ofEpochMilli(from.time().timeMs()));
         }
         Limits limits = new Limits(cluster, partitions, until, isolation);
-        // Records that reach the same terminal, perhaps through a pipe, would tear the line.
+        // Progress is shown only if the records go to a file: on the same terminal they would break its line.
         try (Interruption interruption = new Interruption();
                 Progress progress =
                         new Progress(terminal, toFile, () -> Text.count(printed.get(), "record") + " read");

@@ -31,6 +31,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+/**
+ * Runs {@code tidemark certificates}: issues a node's certificate for mutual TLS on the controller listener, and prints
+ * the settings that use it. The first run also creates the issuer (CA). The command works on local files only.
+ */
 @Command(
         name = "certificates",
         description = {

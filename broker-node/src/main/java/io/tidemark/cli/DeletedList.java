@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
 
+/** Runs {@code tidemark topic deleted}: lists the deleted topics that can still be restored, and for how long. */
 @Command(name = "deleted", description = "Lists the deleted topics that can be restored.")
 final class DeletedList extends ClientCommand {
     @Override

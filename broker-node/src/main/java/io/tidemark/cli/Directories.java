@@ -18,7 +18,11 @@ import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Asks one broker about its data directories, and gives it orders about them. */
+/**
+ * Gives the {@code disk} commands access to the log directories of one live broker. It reads them with DescribeLogDirs.
+ * An order, such as to drain or format a directory, has no request in Kafka's protocol, and so is sent as a change of
+ * the broker's configuration.
+ */
 record Directories(Cluster cluster, int broker) {
     Directories {
         if (!cluster.liveBrokers().contains(broker)) {
@@ -27,7 +31,7 @@ record Directories(Cluster cluster, int broker) {
         }
     }
 
-    /** By path. */
+    /** Returns the broker's log directories by path. */
     Map<String, LogDirDescription> all() {
         return all(cluster.admin);
     }
@@ -62,7 +66,7 @@ record Directories(Cluster cluster, int broker) {
                 .count();
     }
 
-    /** Other brokers would store an order as an unknown setting, and report success. */
+    /** Throws Failure for Kafka or an older Tidemark, which would store an order as a setting and report success. */
     void requireOrders() {
         if (cluster.ifAllowed(cluster.config(ConfigResource.Type.BROKER, Integer.toString(broker)))
                 .filter(config -> config.get(DiskConfig.BALANCE) == null)
@@ -81,7 +85,10 @@ record Directories(Cluster cluster, int broker) {
         }
     }
 
-    /** Keeps the other cordons, also those of the broker's file or of a star. Returns false if nothing had to change. */
+    /**
+     * Closes a directory to new replicas, or opens it. Other directories stay cordoned, also if the broker's file or a
+     * wildcard has cordoned them. Returns false if nothing had to change.
+     */
     boolean cordon(String path, boolean wanted) {
         Set<String> cordoned = new TreeSet<>(
                 Maps.filterValues(all(), LogDirDescription::isCordoned).keySet());

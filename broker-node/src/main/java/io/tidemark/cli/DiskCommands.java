@@ -2,7 +2,7 @@ package io.tidemark.cli;
 
 import picocli.CommandLine.Command;
 
-/** The commands for the disks of brokers. */
+/** Groups the subcommands of {@code tidemark disk}. A disk is one entry of a broker's {@code log.dirs}. */
 @Command(
         name = "disk",
         description = "Lists, brings in, empties and gives up the disks of brokers.",

@@ -10,13 +10,19 @@ import org.apache.kafka.common.errors.ReassignmentInProgressException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/**
+ * Runs {@code tidemark disk drain}: closes a log directory to new replicas (cordons it), and has the broker move its
+ * replicas to its other directories. With {@code --wait} it polls until the directory is empty.
+ */
 @Command(name = "drain", description = "Cordons a disk, and moves its replicas to the broker's other disks.")
 final class DiskDrain extends DiskOrder {
+    /** The interval between polls. */
     private static final Duration LOOK = Duration.ofMillis(500);
 
     @Option(names = "--wait", description = "waits until it has no replica; the moves go on after Ctrl-C")
     private boolean await;
 
+    /** The text of the progress line, which a timer thread reads. */
     private volatile String state = "";
 
     @Override
@@ -55,14 +61,14 @@ final class DiskDrain extends DiskOrder {
         int left = source.replicaInfos().size();
         state = Text.count(left, "replica") + " left";
         if (all.values().stream().allMatch(disk -> Directories.logs(disk, true) == 0)) {
-            // The broker answers once the metadata has the finished moves. It orders failed ones anew, or says why it
+            // The broker answers once the metadata has the finished moves. It retries failed ones, or says why it
             // cannot.
             directories.order(OwnResource.DISK_DRAIN, path);
         }
         return left == 0 && hasNoDeletedTopics(directories, path);
     }
 
-    /** DescribeLogDirs leaves these out. */
+    /** True if no log of a restorable deleted topic is left. DescribeLogDirs omits those logs. */
     private static boolean hasNoDeletedTopics(Directories directories, String path) {
         try {
             directories.order(OwnResource.DISK_EMPTY, path);

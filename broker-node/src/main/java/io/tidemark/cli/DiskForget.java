@@ -6,6 +6,10 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+/**
+ * Runs {@code tidemark disk forget}: declares an offline log directory as lost, so that the cluster stops waiting for
+ * its replicas. It asks first, because the directory may hold the last copy of a partition.
+ */
 @Command(
         name = "forget",
         description = "Gives up an offline disk, also the last copies on it. PATH may be the disk's id.")

@@ -5,6 +5,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+/**
+ * Runs {@code tidemark disk format}: has a running broker format and use an empty disk at the path of an offline log
+ * directory. It asks first, because the logs of the replaced disk then count as lost.
+ */
 @Command(name = "format", description = "Brings in a new, empty disk, and gives up the one that it replaces.")
 final class DiskFormat extends DiskOrder {
     @Mixin

@@ -15,6 +15,10 @@ import org.apache.kafka.clients.admin.ReplicaInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark disk list}: prints the state, usage and replica counts of each log directory. It uses a special
+ * client id, for which DescribeLogDirs includes the logs of restorable deleted topics.
+ */
 @Command(name = "list", description = "Lists the disks of the live brokers: state, room, replicas and moves.")
 final class DiskList extends ClientCommand {
     @Parameters(index = "0", arity = "0..1", paramLabel = "BROKER", description = "only this one")

@@ -3,6 +3,7 @@ package io.tidemark.cli;
 import io.tidemark.model.metadata.OwnResource;
 import picocli.CommandLine.Command;
 
+/** Runs {@code tidemark disk online}: has a running broker reopen a log directory that has failed or was missing. */
 @Command(name = "online", description = "Brings a disk back that has failed or was missing.")
 final class DiskOnline extends DiskOrder {
 

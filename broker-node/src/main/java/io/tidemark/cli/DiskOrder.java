@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Parameters;
 
-/** A command about one disk of one broker. */
+/**
+ * The base class of the {@code disk} commands that change one log directory of one broker. It takes the arguments
+ * BROKER and PATH, and checks that the broker is live and supports such commands.
+ */
 abstract class DiskOrder extends ClientCommand {
     @Parameters(index = "0", paramLabel = "BROKER", description = "its id")
     int broker;
@@ -15,7 +18,7 @@ abstract class DiskOrder extends ClientCommand {
 
     abstract void run(Directories directories) throws IOException;
 
-    /** A broker answers after 20 s at the latest. A client with less patience would send the order twice. */
+    /** A broker answers within 20 s. With a shorter timeout, the client would send the request twice. */
     @Override
     final Map<String, String> defaults() {
         return Map.of("request.timeout.ms", "25000");

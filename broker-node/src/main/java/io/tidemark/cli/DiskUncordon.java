@@ -2,6 +2,7 @@ package io.tidemark.cli;
 
 import picocli.CommandLine.Command;
 
+/** Runs {@code tidemark disk uncordon}: lets a log directory take new replicas again, as after a drain. */
 @Command(name = "uncordon", description = "Lets a disk take new replicas again. Moves that were ordered go on.")
 final class DiskUncordon extends DiskOrder {
 

@@ -9,13 +9,17 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Ends a command with one line that names the cause and the remedy. */
+/**
+ * An expected failure of a command. {@link CliMain} prints its message, which names cause and remedy, as one line
+ * without a stack trace.
+ */
 final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** The message of a failure that needs none, as when the reader of a pipe has ended. */
     static final String SILENT = "";
 
+    /** The exit status: 2 for wrong usage, else 1. */
     final int status;
 
     Failure(String message) {

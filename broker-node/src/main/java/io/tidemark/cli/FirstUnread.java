@@ -16,7 +16,10 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
-/** Reads the first unread record of partitions, as a consumer without a group. */
+/**
+ * Finds the first record that a group has not read in each partition, so that {@link GroupLag} can show the lag in
+ * seconds. It fetches as a consumer without a group, and so changes no offset.
+ */
 record FirstUnread(Cluster cluster, Terminal terminal, Logs logs) {
     /** The result lacks the partitions that cannot be read in time, or with the user's rights. */
     Map<TopicPartition, Lag.Unread> behind(Map<TopicPartition, Long> offsets) {

@@ -17,7 +17,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * A group of any type, with its committed offsets.
+ * A consumer, streams or share group with its committed offsets. All types are described as consumer groups, so that
+ * the {@code group} commands can treat them alike.
  *
  * @param unfinished the lag of a share group, which may be done with records beyond its offsets; else empty
  */

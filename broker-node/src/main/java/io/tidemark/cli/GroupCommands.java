@@ -2,7 +2,7 @@ package io.tidemark.cli;
 
 import picocli.CommandLine.Command;
 
-/** The commands for consumer groups. */
+/** Groups the subcommands of {@code tidemark group}, which serve consumer, streams and share groups. */
 @Command(
         name = "group",
         description = "Lists, describes and changes consumer groups.",

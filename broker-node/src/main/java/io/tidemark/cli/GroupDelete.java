@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** Runs {@code tidemark group delete}: deletes groups and their offsets, unless one of them has members. */
 @Command(name = "delete", description = "Deletes groups that have no members, with their offsets.")
 final class GroupDelete extends ClientCommand {
     @Parameters(arity = "1..*", paramLabel = "GROUP", description = "names, not patterns")

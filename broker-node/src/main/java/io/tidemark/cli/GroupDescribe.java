@@ -8,6 +8,7 @@ import org.apache.kafka.clients.admin.MemberDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** Runs {@code tidemark group describe}: prints a group's state, members, assignment and committed offsets. */
 @Command(name = "describe", description = "Shows the members of a group, their partitions, and the committed offsets.")
 final class GroupDescribe extends ClientCommand {
     @Parameters(index = "0", paramLabel = "GROUP", description = "the group's name")

@@ -15,6 +15,10 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark group lag}: prints each partition's lag in offsets and in seconds, with causes such as a
+ * rebalance or an open transaction. The lag is computed in the client, so the command also works on Kafka.
+ */
 @Command(
         name = "lag",
         description =

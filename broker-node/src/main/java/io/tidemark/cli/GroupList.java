@@ -5,6 +5,7 @@ import org.apache.kafka.clients.admin.GroupListing;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** Runs {@code tidemark group list}: prints the name, state and type of each group. */
 @Command(name = "list", description = "Lists the groups.")
 final class GroupList extends ClientCommand {
     @Option(names = "--names", description = "prints only the names")

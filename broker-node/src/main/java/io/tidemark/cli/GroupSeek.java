@@ -18,6 +18,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark group seek}: resets the offsets of a group without members, or sets those of a new group. It
+ * first shows how many offsets are skipped or repeated, and asks for consent.
+ */
 @Command(
         name = "seek",
         description = "Moves the offsets of a group that has no members.",

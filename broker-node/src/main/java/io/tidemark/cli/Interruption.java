@@ -3,7 +3,10 @@ package io.tidemark.cli;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Gives a command a moment after Ctrl-C or SIGTERM, in which a consumer can leave its group. */
+/**
+ * Delays the JVM's exit after Ctrl-C or SIGTERM until {@link #close}, for three seconds at most. {@link Consume} polls
+ * {@link #happened}, and uses that time to leave its group.
+ */
 final class Interruption implements AutoCloseable {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile boolean happened;

@@ -8,15 +8,19 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/** The offsets before which {@code consume --until} ends. Those of a future time are fixed once it has passed. */
+/**
+ * Decides when {@code consume --until} ends. A partition's limit is the first offset that is not printed. For a time in
+ * the future, the limits are looked up once it has passed.
+ */
 final class Limits {
     private final Cluster cluster;
     private final List<TopicPartition> partitions;
     private final Position until;
     private final IsolationLevel isolation;
-    /** Null while there are none. */
+    /** Null without {@code --until}, and while its time lies ahead. */
     private Map<TopicPartition, Long> offsets;
 
+    /** The number of unread offsets at the last check. {@code movedNanos} is the time of its last change. */
     private long lastLeft = -1;
     private long movedNanos;
 
@@ -43,7 +47,7 @@ final class Limits {
         return offsets == null ? Long.MAX_VALUE : offsets.getOrDefault(partition, 0L);
     }
 
-    /** True if all assigned partitions are read. Pauses those that are. Throws Failure if the others stand still. */
+    /** True if all assigned partitions are read. Pauses those that are. Throws Failure if the others stall. */
     boolean reached(KafkaConsumer<?, ?> consumer) {
         if (offsets == null) {
             return false;

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/** Splits a stream into lines of bytes, without their LF or CRLF and without a byte order mark before the first. */
+/**
+ * Splits the input of {@link Produce} into lines of bytes, without decoding them. It removes each LF or CRLF, and a
+ * byte order mark before the first line.
+ */
 final class Lines {
     private static final byte[] MARK = "\uFEFF".getBytes(UTF_8);
     private static final int MOST_BYTES = 128 << 20;
@@ -15,6 +18,7 @@ final class Lines {
     private final InputStream in;
     private final byte[] buffer = new byte[1 << 16];
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    /** The unread bytes of the buffer lie from here to {@code end}, which is -1 at the end of the stream. */
     private int start;
     private int end;
     private long number;

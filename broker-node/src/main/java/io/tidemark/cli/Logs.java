@@ -9,7 +9,13 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/** The offsets of the partitions of some topics. A partition without a leader has none. */
+/**
+ * The offset ranges of the partitions of some topics, from ListOffsets. Partitions without a leader are left out.
+ *
+ * @param starts the log start offsets
+ * @param ends the high watermarks
+ * @param stable the last stable offsets
+ */
 record Logs(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends, Map<TopicPartition, Long> stable) {
     /** Asks in this order, so that no start is above its end, and only an open transaction leaves stable below it. */
     static Logs of(Cluster cluster, List<TopicDescription> topics) {

@@ -14,7 +14,11 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
-/** Changes very many offsets of a group. The coordinator writes each request as one batch, of 1 MB at most by default. */
+/**
+ * Sets or deletes a group's offsets in as many requests (steps) as needed, for {@code group seek} and
+ * {@code group delete}. The coordinator writes each request as one batch, of 1 MB at most by default. A failed step
+ * does not undo the earlier ones.
+ */
 record OffsetSteps(Cluster cluster, Terminal terminal, String group) {
     private static final int STEP_BYTES = 900_000;
 

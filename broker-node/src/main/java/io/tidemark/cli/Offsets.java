@@ -7,7 +7,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/** Asks a cluster for the offsets at a {@link Position}. */
+/** Resolves a {@link Position} from the command line, such as a time, to an offset in each partition. */
 final class Offsets {
     private Offsets() {}
 

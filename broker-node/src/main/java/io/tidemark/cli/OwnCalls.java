@@ -18,11 +18,15 @@ import org.apache.kafka.common.errors.OperationNotAttemptedException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 
-/** Asks a cluster about deleted topics and its balancer, and gives it orders; see {@link OwnResource}. */
+/**
+ * Makes the calls that Kafka's admin API lacks: those for restorable deleted topics and for the balancer. They travel
+ * as config requests for reserved names ({@link OwnResource}). An order is an action, such as a restore, that is sent
+ * as a config change. All calls block.
+ */
 record OwnCalls(Cluster cluster) {
     static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-    /** The newest first. A cluster without undo has none. */
+    /** Returns the restorable topics, newest first; none if the cluster cannot restore topics. */
     List<DeletedTopic> deleted() throws IOException {
         return read(OwnResource.DELETED, DeletedTopic[].class).map(List::of).orElse(List.of());
     }

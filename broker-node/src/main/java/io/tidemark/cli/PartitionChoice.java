@@ -9,7 +9,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import picocli.CommandLine.Option;
 
-/** Limits a command to some partitions of a topic. */
+/** The picocli mixin for {@code --partition}, which limits a command to some partitions of a topic. */
 final class PartitionChoice {
     @Option(
             names = {"-p", "--partition"},

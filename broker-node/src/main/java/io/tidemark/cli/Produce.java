@@ -22,6 +22,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark produce}: sends each line of the standard input, text or JSON, as a record. It stops at the
+ * first failure, and reports how many records were acknowledged.
+ */
 @Command(
         name = "produce",
         description =
@@ -31,6 +35,7 @@ import picocli.CommandLine.Parameters;
             "          tidemark consume orders --until end --json | tidemark produce copy --json"
         })
 final class Produce extends ClientCommand {
+    /** The assumed {@code max.message.bytes} if the topic's configuration cannot be read. */
     private static final int USUAL_LIMIT = 1 << 20;
     private static final int BUFFER_BYTES = 32 << 20;
     private static final int BATCH_BYTES = 64 << 10;

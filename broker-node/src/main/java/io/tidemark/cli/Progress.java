@@ -5,7 +5,10 @@ import java.util.TimerTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Shows the state of long work in one line of a terminal, from its first second on. Prints nothing elsewhere. */
+/**
+ * Shows a progress line on the standard error stream while a command waits, if that stream is a terminal. A timer
+ * thread polls the text from the first second on, and {@link #close} erases the line.
+ */
 final class Progress implements AutoCloseable {
     private static final String ERASE = "\r\u001b[K";
 

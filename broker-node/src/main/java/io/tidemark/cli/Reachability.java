@@ -24,7 +24,11 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** Finds out why a cluster does not answer. Kafka's clients only retry, and report a timeout in the end. */
+/**
+ * Probes the bootstrap servers with plain sockets to find out why a cluster does not answer: a closed port, the wrong
+ * security protocol, or unreachable advertised listeners. {@link Cluster} uses it while connecting, because Kafka's
+ * clients only retry and then report a timeout.
+ */
 final class Reachability {
     private static final int PATIENCE_MS = 1_000;
     private static final int MOST_BYTES = 1 << 20;

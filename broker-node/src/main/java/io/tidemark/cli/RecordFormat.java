@@ -8,7 +8,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import picocli.CommandLine.Option;
 
-/** Prints a record as a line of text. */
+/** Prints a record as a line of text for {@link Consume}, and holds the options that choose the format. */
 final class RecordFormat {
     @Option(
             names = {"-K", "--key-separator"},

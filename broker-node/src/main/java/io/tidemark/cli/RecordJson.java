@@ -22,8 +22,8 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
 /**
- * Writes a record as one line of JSON, and reads that line. Bytes that are no UTF-8 stand in a field whose name ends in
- * {@code Base64}.
+ * Converts between a record and one line of JSON, so that {@code produce --json} can read the output of
+ * {@code consume --json}. Bytes that are not valid UTF-8 go into a field whose name ends in {@code Base64}.
  */
 final class RecordJson {
     private static final String BASE64 = "Base64";

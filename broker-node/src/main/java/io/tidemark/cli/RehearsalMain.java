@@ -8,7 +8,10 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the usual commands against a scratch node, so that their classes can be recorded: {@code RehearsalMain HOST:PORT}. */
+/**
+ * Runs the usual commands against a scratch node: {@code RehearsalMain HOST:PORT}. With this run,
+ * {@code scripts/class-archives.sh} records the JVM's class archive that shortens the start of {@code tidemark}.
+ */
 public final class RehearsalMain {
     private static final List<String> COMMANDS = List.of(
             "topic create t",

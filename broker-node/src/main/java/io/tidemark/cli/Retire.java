@@ -14,8 +14,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark retire}: has the balancer move all replicas off a broker, or cancels that. With {@code --wait}
+ * it polls until the broker is empty and stopped, and then unregisters it.
+ */
 @Command(name = "retire", description = "Moves all replicas away from a broker.")
 final class Retire extends ClientCommand {
+    /** The interval between polls. */
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     @Parameters(index = "0", paramLabel = "BROKER", description = "its id")
@@ -30,7 +35,9 @@ final class Retire extends ClientCommand {
     @Option(names = "--cancel", description = "ends the retirement")
     private boolean cancel;
 
+    /** The notes that were already printed, without their digits. */
     private final Set<String> told = new HashSet<>();
+    /** The text of the progress line, which a timer thread reads. */
     private volatile String state = "";
 
     @Override

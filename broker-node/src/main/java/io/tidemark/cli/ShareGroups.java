@@ -16,7 +16,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Describes a share group as a consumer group, whose committed offsets are its start offsets. */
+/**
+ * Describes a share group as a consumer group, whose committed offsets are its start offsets. {@link Group} falls back
+ * on it, so that the {@code group} commands handle both alike.
+ */
 final class ShareGroups {
     private ShareGroups() {}
 

@@ -19,7 +19,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Describes a streams group as a consumer group, whose members own the partitions that their active tasks read. */
+/**
+ * Describes a streams group as a consumer group, whose members own the partitions that their active tasks read.
+ * {@link Group} falls back on it, so that the {@code group} commands handle both alike.
+ */
 final class StreamsGroups {
     private StreamsGroups() {}
 

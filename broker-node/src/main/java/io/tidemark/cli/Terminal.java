@@ -5,7 +5,8 @@ import java.io.PrintStream;
 import java.util.Map;
 
 /**
- * The surroundings of one run of the command.
+ * The standard streams and environment variables of one command. Commands use these in place of {@code System}, so that
+ * tests can run them within one JVM.
  *
  * @param interactive true if a person types the input and reads the errors
  * @param showsProgress true if the errors go to a terminal

@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 
-/** Writes bytes, names and amounts for people. */
+/** Text helpers of the commands: escapes bytes for a terminal, formats counts, and splits {@code KEY=VALUE}. */
 final class Text {
     private static final HexFormat HEX = HexFormat.of();
 

@@ -2,7 +2,7 @@ package io.tidemark.cli;
 
 import picocli.CommandLine.Command;
 
-/** The commands for topics. */
+/** Groups the subcommands of {@code tidemark topic}. */
 @Command(
         name = "topic",
         description = "Lists, describes and changes topics.",

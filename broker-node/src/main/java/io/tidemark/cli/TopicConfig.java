@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Runs {@code tidemark topic config}: prints a topic's settings with their sources, or sets and unsets some. */
 @Command(
         name = "config",
         description = "Shows the settings of a topic, or changes them.",

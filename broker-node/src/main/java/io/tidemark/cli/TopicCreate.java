@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Runs {@code tidemark topic create}: creates one topic, with the cluster's defaults for all that is not given. */
 @Command(
         name = "create",
         description = "Creates a topic.",

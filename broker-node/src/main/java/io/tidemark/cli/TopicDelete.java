@@ -15,6 +15,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark topic delete}: shows how many records are at stake, and deletes the topics after consent. The
+ * cluster keeps them restorable for {@code undo.retention.ms}, unless {@code --purge} is given.
+ */
 @Command(
         name = "delete",
         description = "Deletes topics with their records. 'topic restore' undoes that for undo.retention.ms.")

@@ -13,6 +13,10 @@ import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark topic describe}: prints the settings of a topic, and each partition's leader, replicas, offsets
+ * and problems.
+ */
 @Command(
         name = "describe",
         description = "Shows the settings and partitions of a topic, and what keeps clients from using them.")

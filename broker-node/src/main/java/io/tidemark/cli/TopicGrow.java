@@ -7,6 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Runs {@code tidemark topic grow}: raises a topic's number of partitions to the given total. */
 @Command(
         name = "grow",
         description = "Adds partitions to a topic. That cannot be undone, and keys then go to other partitions.",

@@ -6,6 +6,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** Runs {@code tidemark topic list}: prints the topics, and counts their offline and under-replicated partitions. */
 @Command(name = "list", description = "Lists the topics.")
 final class TopicList extends ClientCommand {
     @Option(names = "--internal", description = "includes the topics of groups and transactions")

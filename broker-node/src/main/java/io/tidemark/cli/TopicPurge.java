@@ -9,6 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark topic purge}: erases a deleted topic for good, before {@code undo.retention.ms} is over. It
+ * names the brokers that are down, because they keep their files until they start.
+ */
 @Command(name = "purge", description = "Erases a deleted topic now, so that it cannot be restored.")
 final class TopicPurge extends ClientCommand {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "its id, or a name for all that were deleted under it")

@@ -9,6 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Runs {@code tidemark topic restore}: undoes the deletion of a topic that the cluster still keeps. If its name is
+ * taken, the user chooses another name or replaces the newer topic.
+ */
 @Command(
         name = "restore",
         description = "Brings a deleted topic back, with its records, settings and the offsets of its groups.")

@@ -15,6 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Runs {@code tidemark topic trim}: after consent, raises a topic's log start offsets with DeleteRecords. */
 @Command(
         name = "trim",
         description = "Deletes the records before a position.",

@@ -1,5 +1,5 @@
 /**
- * The commands of {@code tidemark} that are not scripts: topics, records, groups and certificates. They reach a cluster
- * only with Kafka's clients, so they also work on Kafka.
+ * The commands of {@code tidemark} that are written in Java; {@code CliMain} lists them. They reach a cluster only
+ * through Kafka's protocol, so they also work on Kafka, except for the features that Kafka lacks.
  */
 package io.tidemark.cli;
