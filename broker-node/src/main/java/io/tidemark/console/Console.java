@@ -17,13 +17,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers the calls of the API: names the user, and runs the route on a worker. */
+/**
+ * The entry point of the web console's JSON API. It identifies the user of a call, finds its handler in {@link Routes},
+ * and runs that on one of the {@link Workers}. The broker creates it at the first call, and calls it on the event loop
+ * of the console's HTTP port.
+ */
 public final class Console implements AutoCloseable {
     private static final Duration HISTORY_KEPT = Duration.ofMinutes(10);
 
     /**
+     * The response to {@code GET login}.
+     *
      * @param user null if the browser has to log in; {@code clusterId} and {@code broker} are null then too
-     * @param obstacle why it cannot, or null
+     * @param obstacle the reason why no login is possible, or null
      */
     record Welcome(
             String user, List<String> methods, String obstacle, boolean readOnly, String clusterId, Integer broker) {}

@@ -15,11 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/** The two threads on which the console may block. Thread-safe. */
+/**
+ * Runs the console's API calls on two threads, because they block and its event loop must not. Calls of one
+ * {@link Routes.Kind} run one at a time, except {@code PAGE}, so one slow kind cannot take both threads. Thread-safe.
+ */
 final class Workers implements AutoCloseable {
     private static final int MOST_WAITING = 64;
 
-    /** The calls of one kind. */
+    /** The queue of one kind: {@code places} bounds its unfinished calls, and {@code last} ends with the newest. */
     private static final class Lane {
         final Semaphore places = new Semaphore(MOST_WAITING);
         CompletableFuture<?> last = CompletableFuture.completedFuture(null);

@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
 
-/** {@code access}: ACLs, SCRAM users and quotas. */
+/** Serves {@code /api/v1/access}: lists ACLs, SCRAM users and quotas, with Kafka's requests in the user's name. */
 record AccessApi(KafkaCalls kafka) {
     record Rule(
             String principal,

@@ -11,7 +11,10 @@ import io.tidemark.quorum.status.Diagnosis;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** {@code balance}: the replicas that are being moved, the plan of the balancer, and retirements. */
+/**
+ * Serves {@code /api/v1/balance}: the running reassignments and the balancer's plan. It also begins and cancels the
+ * retirement of a broker, which moves all replicas off it.
+ */
 record BalanceApi(Sources sources) {
     record Balance(Rows<Diagnosis.Line> moves) {}
 

@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** {@code brokers}: the nodes of the cluster. */
+/**
+ * Serves {@code /api/v1/brokers}: lists the brokers and controllers. It joins the cluster's metadata with the load that
+ * each broker reports. The user needs Describe on the cluster.
+ */
 record BrokerApi(Sources sources) {
     /**
      * A broker according to an image.

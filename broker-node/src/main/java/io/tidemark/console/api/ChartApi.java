@@ -10,9 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** {@code charts}: the traffic of brokers or of a topic, or the lag of a group. */
+/**
+ * Serves the API paths that end in {@code charts}: time series of the traffic of the brokers or of a topic, or of a
+ * group's lag. Each broker keeps only its own figures, so a call asks all reachable brokers.
+ */
 record ChartApi(Sources sources) {
-    /** See {@link Charts.Lines}. Each broker has only its own figures since its start. */
+    /**
+     * The points of one broker since its start; see {@link Charts.Lines}.
+     *
+     * @param first bytes in per second, or a group's lag in records
+     * @param second bytes out per second, or a group's lag in seconds
+     */
     record Series(int broker, List<Float> first, List<Float> second) {}
 
     record Chart(long startMs, long stepMs, int points, List<Series> series) {}

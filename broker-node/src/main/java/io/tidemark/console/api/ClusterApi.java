@@ -20,7 +20,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** {@code cluster}: the problems of the cluster with their causes, and its totals. */
+/**
+ * Serves {@code /api/v1/cluster}, the data of the overview page: the cluster's problems with their causes, and its
+ * totals, as far as the user may see them. It also serves the search for topics and groups by name.
+ */
 record ClusterApi(Sources sources) {
     private static final int MOST_LINES = 50;
 

@@ -9,7 +9,7 @@ import io.tidemark.model.metadata.OwnResource.DeletedTopic;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code deleted}: the topics that can be restored. */
+/** Serves {@code /api/v1/deleted}: lists the deleted topics that the cluster still keeps, and restores them. */
 record DeletedApi(OwnResources own) {
     /** @param confirm repeats the name, if a topic that has it is to be replaced */
     record Restore(String name, String confirm) {}

@@ -25,7 +25,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** {@code groups}: groups with their members and their lag. */
+/**
+ * Serves {@code /api/v1/groups}: the list of groups, and one group with its members and partitions. The lag comes from
+ * the samples that each coordinator's {@link LagSampler} takes, filtered by the user's rights.
+ */
 record GroupApi(Sources sources) {
     private static final int NAMED_TOPICS = 3;
     private static final int MOST_MEMBERS = 200;
@@ -38,7 +41,7 @@ record GroupApi(Sources sources) {
                     .reversed());
 
     /**
-     * See {@link GroupLag.Sum}.
+     * The lag of a group or of one partition; see {@link GroupLag.Sum}.
      *
      * @param records and {@code seconds}: null if unknown
      */

@@ -19,12 +19,17 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** {@code history}: the events of the metadata log, and its outline for the slider. */
+/**
+ * Serves {@code /api/v1/history}: searches the metadata log for events, and summarizes it as an outline. The browser
+ * draws the outline behind the slider with which a user selects a past moment. A call reads only for a short time, and
+ * the browser continues with further calls.
+ */
 record HistoryApi(Past past) {
     /** A search ends after this time, so that a step of the slider does not wait behind it. */
     private static final long SEARCH_MS = 60;
 
     private static final long OUTLINE_MS = 100;
+    /** The tolerated clock skew: a time that lies at most this far ahead is taken as it is. */
     private static final long CLOCKS_APART_MS = 60_000;
     private static final int PARTS = 120;
     private static final long LATEST_MS = Long.MAX_VALUE / 2;

@@ -28,7 +28,10 @@ import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 
-/** Asks a coordinator for the members of a group, with the request for the group's type. */
+/**
+ * Asks a group's coordinator for the members and their partitions, for {@link GroupApi}. Classic, consumer, share and
+ * streams groups each have their own describe request; the result has one form for all.
+ */
 record Members(KafkaCalls kafka, User user, GroupLag group) {
     record Member(String id, String client, String host, List<TopicPartition> partitions) {}
 

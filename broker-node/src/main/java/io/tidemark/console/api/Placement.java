@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The replicas of one partition.
+ * The leader, replicas, ISR and health of one partition, as the console's API returns them.
  *
  * @param leader null if there is none
  */

@@ -27,7 +27,11 @@ import java.util.UUID;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** {@code topics/T/records}: pages of records, and the download of a value. */
+/**
+ * Serves {@code /api/v1/topics/T/records}: searches a topic one page at a time with a {@link Scan}, and downloads
+ * single values. The offsets at which a search continues stay in this broker's memory, and the browser gets their id as
+ * a cursor.
+ */
 final class RecordApi {
     private static final int CURSOR_BYTES = 8 << 20;
 
@@ -85,7 +89,7 @@ final class RecordApi {
         positions.putAll(lookup.at(start, Maps.filterKeys(ends, partition -> !positions.containsKey(partition))));
 
         if (newest && filter.equals(Filter.NONE)) {
-            // A follower of a busy topic skips what would leave its page at once.
+            // A browser that tails a busy topic skips the records that would leave its page at once.
             positions.replaceAll(
                     (partition, next) -> Math.max(next, ends.getOrDefault(partition, 0L) + start.offset()));
         }

@@ -6,9 +6,12 @@ import io.tidemark.model.metadata.Protection;
 import java.util.Map;
 import java.util.Set;
 
-/** Decides which changes of a topic's settings can lose records, so that the console asks for the topic's name. */
+/**
+ * Decides which changes of a topic's settings can lose records. {@link SettingsApi} makes such a change only if the
+ * user confirms it by typing the topic's name.
+ */
 final class RecordLoss {
-    /** Every change of these asks. They are also the ones that users look for most. */
+    /** Every change of these keys needs confirmation. They are also the ones that users look for most. */
     static final Set<String> RETENTION = Set.of("retention.ms", "retention.bytes", "cleanup.policy");
 
     /** The value with which each of these keys loses nothing. */

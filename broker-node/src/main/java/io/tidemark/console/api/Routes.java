@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
-/** The paths of the API that need a user. Only those with GET leave the cluster as it is. */
+/**
+ * The routing table of the console's API: maps each method and path below {@code /api/v1/}, except the login, to its
+ * handler. A GET route must change nothing, because a read-only console admits exactly those.
+ */
 public final class Routes {
-    /** Calls of one kind run one at a time, except pages, so slow ones leave a worker to the others. */
+    /** Selects a call's queue for the worker threads. Calls of one kind run one at a time, except PAGE. */
     public enum Kind {
         PAGE,
         SCAN,

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One page of a list.
+ * One page of a list in an API response. The server filters and pages, so a response stays small in a large cluster.
  *
  * @param total the number of rows that match the filter
  */

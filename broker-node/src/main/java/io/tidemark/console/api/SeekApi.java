@@ -38,7 +38,10 @@ import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Utils;
 
-/** {@code groups/G/seek}: moves the offsets of a group without members, as {@code tidemark group seek} does. */
+/**
+ * Serves {@code /api/v1/groups/G/seek}: resets the offsets of a group without members, as {@code tidemark group seek}
+ * does. GET previews the effect, and POST commits the offsets.
+ */
 record SeekApi(Sources sources) {
     /** The coordinator writes each request as one batch, of 1 MB at most by default. */
     private static final int STEP_BYTES = 900_000;

@@ -26,7 +26,10 @@ import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 
-/** {@code settings} of a topic or a broker. */
+/**
+ * Serves the API paths that end in {@code settings}: describes the configuration of a topic or a broker, and changes
+ * that of a topic. A change that can lose records needs confirmation ({@link RecordLoss}).
+ */
 record SettingsApi(KafkaCalls kafka) {
     /**
      * @param source "topic", "broker", "cluster", "file" or "default"

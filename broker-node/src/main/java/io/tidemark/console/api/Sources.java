@@ -16,7 +16,13 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The ways to the cluster that all paths share. */
+/**
+ * The sources of data that the API's handlers share. {@link Routes} creates one instance, so all users share its cached
+ * answers.
+ *
+ * @param reports each broker's figures and problems
+ * @param lag each broker's latest sample of the groups that it coordinates
+ */
 record Sources(
         Backend backend,
         KafkaCalls kafka,
@@ -32,7 +38,7 @@ record Sources(
                 new ControllerWatch(backend.quorum()));
     }
 
-    /** How and when a broker left is told only to those who may describe the cluster. */
+    /** Returns how and when brokers left the service; without details unless the user may describe the cluster. */
     Absences absences(User user, Request request) {
         return user.seesCluster()
                 ? backend.departures().in(user.image(), request.zone())

@@ -27,7 +27,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 
-/** {@code state?at=}: brokers, leaders, ISRs and settings at any entry of the metadata history. */
+/**
+ * Serves {@code /api/v1/state?at=}: the brokers, leaders, ISRs and settings at a past time or index of the metadata
+ * log, with the changes of the last event before it. The history page calls it as its slider moves.
+ */
 record StateApi(Past past) {
     private static final int COLUMNS = 120;
     private static final int MOST_SETTINGS = 200;

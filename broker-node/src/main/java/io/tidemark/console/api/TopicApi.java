@@ -22,7 +22,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** {@code topics}: topics and their partitions as they are now. */
+/**
+ * Serves the reads of {@code /api/v1/topics}: the list of topics, one topic, its partitions, and the replicas'
+ * explanation of one partition's state. It joins this broker's metadata with sizes, rates and offsets from all brokers.
+ */
 record TopicApi(Sources sources) {
     /** @param bytes of one replica of each partition; null if a leader has not reported */
     record Row(

@@ -36,7 +36,10 @@ import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.utils.Utils;
 
-/** Creates and deletes topics, and writes records. */
+/**
+ * Serves the API calls that create or delete a topic, or write one record. Each becomes a Kafka request in the user's
+ * name, so the usual ACLs and quotas apply.
+ */
 record TopicChanges(KafkaCalls kafka) {
     /** A string of the protocol has 32 KB at most, and an error message may repeat several texts. */
     private static final int LONGEST_TEXT = 10_000;

@@ -12,9 +12,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The parts of its broker that the console uses.
+ * The parts of its broker that the console uses to reach the cluster. The broker supplies them when it creates the
+ * console.
  *
- * @param requests carries the requests of users, and {@code questions} those of the console itself
+ * @param image returns the broker's current metadata
+ * @param departures knows how and when brokers have left the service
+ * @param authorization empty without an authorizer
+ * @param requests carries the requests of users to any broker
+ * @param questions carries the console's own queries, so that they do not wait behind those requests
  */
 public record Backend(
         int brokerId,

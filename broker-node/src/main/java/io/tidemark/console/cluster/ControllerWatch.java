@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Finds out which controller is active, for all users. Thread-safe. */
+/**
+ * Finds out which controller is active and which ones are silent, for the console's pages. All users share one query of
+ * the quorum, whose answer is kept for three seconds. Thread-safe.
+ */
 public final class ControllerWatch {
     private static final long FRESH_MS = 3_000;
     private static final long PATIENCE_MS = 1_500;
@@ -22,7 +25,9 @@ public final class ControllerWatch {
     public record Member(int id, String address, String state) {}
 
     private final QuorumLink quorum;
+    /** The latest query; null before the first. */
     private CompletableFuture<QuorumQuery.MembersAnswer> question;
+    /** The result of that query, or null as its value once a page has waited long enough. */
     private CompletableFuture<QuorumQuery.MembersAnswer> answer;
     private MonoTime asked;
 

@@ -14,7 +14,10 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Sends Kafka's requests under the principal of a user. Blocks. Thread-safe. */
+/**
+ * Sends Kafka requests to any broker under the principal of a console user, so that ACLs and quotas apply as to a
+ * client. A failure becomes a {@link Refusal} with an HTTP status. Calls block the console's worker. Thread-safe.
+ */
 public final class KafkaCalls {
     /** The time that a request gives a broker for a change. */
     public static final int CHANGE_MS = 8_000;
@@ -47,7 +50,7 @@ public final class KafkaCalls {
         }
     }
 
-    /** Like {@link #read}, with more patience. */
+    /** Like {@link #read}, with a longer timeout. */
     public <R> R change(User user, int broker, AbstractRequest request, Class<R> type) {
         try {
             return type.cast(call(user, broker, request, CHANGE_MS + READ_MS).data());
@@ -78,8 +81,8 @@ public final class KafkaCalls {
     /**
      * Throws a Refusal unless the code is 0.
      *
-     * @param deed completes "cannot"
-     * @param message of the response; may be null
+     * @param deed the attempted action, as it follows the word cannot in the message
+     * @param message the response's error message; may be null
      */
     public static void check(String deed, short code, String message) {
         Errors error = Errors.forCode(code);

@@ -20,7 +20,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
- * Asks the leaders of a topic's partitions for offsets. Each result lacks the partitions that have no answer.
+ * Sends ListOffsets to the leaders of a topic's partitions, in the name of a console user. Results are keyed by
+ * partition, and leave out the partitions that have failed. Blocks.
  *
  * @param problems receives the reason for each of those
  */

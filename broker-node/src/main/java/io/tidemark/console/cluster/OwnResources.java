@@ -19,7 +19,11 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 
-/** Reads and changes an {@link OwnResource} under the principal of a user. Blocks, and throws a Refusal. */
+/**
+ * Reads and controls the balancer and the restorable deleted topics in the name of a console user. Kafka has no
+ * requests for these, so they travel as config requests for reserved names ({@link OwnResource}). Calls block, and
+ * throw a Refusal on failure.
+ */
 public record OwnResources(KafkaCalls kafka) {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -15,7 +15,11 @@ import java.io.IOException;
 import java.util.Iterator;
 import org.apache.kafka.common.utils.Utils;
 
-/** Reads the metadata history from any controller that answers, and keeps a part of it. Blocks. Not thread-safe. */
+/**
+ * Gives the console's history pages access to the metadata log. It connects to a controller at the first use, caches
+ * what it reads, and fails over to another controller. Calls block. Not thread-safe: the console runs its history calls
+ * one at a time.
+ */
 public final class Past implements AutoCloseable {
     private static final long CACHE_BYTES = 40 << 20;
     private static final long REST_MS = 400;
@@ -30,7 +34,9 @@ public final class Past implements AutoCloseable {
     }
 
     private final Backend backend;
+    /** Null while no controller is connected. */
     private Reading reading;
+    /** This broker's image as of its last noticed change. The controller's log should reach its index. */
     private ClusterImage wanted = ClusterImage.EMPTY;
 
     /** True if the last use has found the controller behind this broker. */
@@ -38,6 +44,7 @@ public final class Past implements AutoCloseable {
 
     private boolean used;
 
+    /** Until this time, a user counts as still dragging the slider of the history page. */
     private MonoTime movesUntil = MonoClock.SYSTEM.now();
 
     public Past(Backend backend) {

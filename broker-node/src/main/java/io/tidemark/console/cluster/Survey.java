@@ -8,7 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
-/** Puts one question to all brokers, and shares their answers among all users for a moment. Thread-safe. */
+/**
+ * Sends one fixed query, such as that for the lag of groups, to all reachable brokers. All users share the answers for
+ * 1.5 s, so more browsers cause no more queries. {@link #send} starts the queries, and {@link #take} also waits for
+ * them. Thread-safe.
+ */
 public final class Survey<A> {
     private static final long FRESH_MS = 1_500;
     private static final long PATIENCE_MS = 1_500;

@@ -23,7 +23,10 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
 
-/** The user of one call of the API, with the rights that the broker's authorizer gives, at one image. Not thread-safe. */
+/**
+ * The user of one API call. Handlers check and filter by its ACLs here before they show data that no Kafka request has
+ * authorized. It also holds the metadata image from the call's start, so the call sees one state. Not thread-safe.
+ */
 public final class User implements Sight {
     private static final Comparator<TopicState> INTERNAL_LAST = Comparator.comparing(
                     (TopicState topic) -> Topic.isInternal(topic.name()))
@@ -32,6 +35,7 @@ public final class User implements Sight {
     private final Caller caller;
     private final Rights rights;
     private final ClusterImage image;
+    /** Caches, by topic, the user's right to describe it. */
     private final Map<String, Boolean> described = new HashMap<>();
 
     private long pauseMs;
@@ -66,7 +70,7 @@ public final class User implements Sight {
         return rights.has(AclOperation.DESCRIBE, type, name);
     }
 
-    /** Tells whether an action on a topic is worth offering. */
+    /** True if the user has this right on the topic, so that a page should offer the action. */
     public boolean couldUse(AclOperation operation, String topic) {
         return rights.has(operation, ResourceType.TOPIC, topic);
     }

@@ -17,7 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 
-/** The files of the pages, from the jars of the broker. Thread-safe. */
+/**
+ * Serves the console's static files (HTML, scripts, styles) from the broker's class path. Each file is loaded once, and
+ * kept with its gzipped form and its ETag. Thread-safe.
+ */
 final class Assets {
     private static final String OWN = "/io/tidemark/console/pages";
     private static final Pattern OWN_FILE = Pattern.compile("(/[a-z-]+){1,2}\\.(html|js|css|svg)");

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Serves one connection, one request at a time. All state is confined to the console's event loop. */
+/**
+ * The Netty handler of one HTTP connection to the console. It passes one request at a time to {@link Site}, and closes
+ * a connection that is idle or stalls. All state is confined to the console's event loop.
+ */
 final class BrowserConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final int MOST_ADDRESS_BYTES = 32 << 10;
 

@@ -11,8 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 
 /**
- * Sees the bytes of a connection before TLS and HTTP do. It ends the connection of an address that the broker refuses, also
- * if the refusal is newer than the connection, and recognizes the {@link PortClaim} of a node.
+ * The first Netty handler of a console connection, ahead of TLS and HTTP. It closes the connection if the broker
+ * refuses its address, also if the refusal is newer than the connection. It also recognizes a {@link PortClaim}, with
+ * which a node on this machine makes the console give way: close its default port, which that node needs.
  */
 final class Doorway extends ChannelInboundHandlerAdapter {
     private final InetAddress from;

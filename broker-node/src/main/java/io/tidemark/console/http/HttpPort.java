@@ -28,7 +28,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Listens for browsers on an event loop of its own. The rest of the console is loaded when the first one connects. */
+/**
+ * The console's HTTP server socket. It has an event loop of its own, so browsers do not hold up the loops of Kafka's
+ * clients, and it bounds the number of connections. The pages are loaded only when the first browser sends bytes.
+ */
 public final class HttpPort implements AutoCloseable {
     public static final int MOST_CONNECTIONS = 128;
 
@@ -87,7 +90,7 @@ public final class HttpPort implements AutoCloseable {
         this.port = ((InetSocketAddress) listening.localAddress()).getPort();
     }
 
-    /** False once the port has given way to a node. */
+    /** False once the port is closed, as when a node on this machine has claimed it. */
     public boolean isOpen() {
         return listening.isOpen();
     }

@@ -1,6 +1,9 @@
 package io.tidemark.console.http;
 
-/** Ends a request with an HTTP status, and a sentence that names the cause and the remedy. */
+/**
+ * An expected failure of a console request. Any handler may throw it; {@link Site} turns it into a response with this
+ * HTTP status and the message, which names cause and remedy.
+ */
 public final class Refusal extends RuntimeException {
     private final int status;
 

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLSession;
 
 /**
- * One call of the API. A method that reads a malformed value throws a {@link Refusal}.
+ * One call of the console's API, copied out of Netty's buffers so that a worker thread can read it. A method that reads
+ * a malformed value throws a {@link Refusal}.
  *
  * @param path the decoded segments behind {@code /api/v1/}
  * @param token of the user's session, or null

@@ -8,7 +8,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 
-/** @param headers those beside the ones that every response has */
+/**
+ * A complete HTTP response of the console: JSON, a static file or a download. {@link Site} writes it.
+ *
+ * @param type the Content-Type
+ * @param headers add to or replace those that every response has
+ */
 public record Response(int status, String type, byte[] body, Map<String, String> headers) {
     static final ObjectMapper JSON = new ObjectMapper()
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)

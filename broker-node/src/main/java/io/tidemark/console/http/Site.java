@@ -24,7 +24,11 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns the HTTP requests of all connections into responses. Called on the console's event loop only. */
+/**
+ * Dispatches the console's HTTP requests: after the checks of {@link SiteGuard}, to the API or to the static
+ * {@link Assets}. It turns failures into error responses, and adds the security headers. All connections share one
+ * instance, on the console's event loop.
+ */
 final class Site {
     private static final Logger LOG = LoggerFactory.getLogger(Site.class);
     private static final String API = "/api/v1/";
@@ -36,6 +40,7 @@ final class Site {
     private final SiteGuard guard;
     private final Function<Request, CompletableFuture<Response>> api;
     private final RateLimiter failureLines = RateLimiter.create(0.1);
+    /** The bytes of response bodies that are not yet written to their sockets, over all connections. */
     private long unsentBytes;
 
     Site(Set<String> allowedHosts, Function<Request, CompletableFuture<Response>> api) {

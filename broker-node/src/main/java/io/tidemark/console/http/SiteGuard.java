@@ -8,7 +8,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Keeps the pages of other sites from using a visitor's browser against the console. */
+/**
+ * Protects the console against cross-site request forgery and DNS rebinding. {@link Site} has it check the Host and
+ * Origin of every request, and a custom header of every API call.
+ *
+ * @param allowedHosts the console's host names in lower case; IP addresses are always allowed
+ */
 record SiteGuard(Set<String> allowedHosts) {
     /** A browser lets another site set this header only with CORS, which the console never grants. */
     static final String HEADER = "X-Tidemark-Console";

@@ -11,7 +11,10 @@ import io.tidemark.broker.net.TlsEngines;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** Starts TLS at the first byte of a connection, or tells a browser that speaks plain HTTP what to do. */
+/**
+ * Inspects the first byte of a connection to a console with TLS. For a handshake it replaces itself with the TLS
+ * handler; a browser that speaks plain HTTP gets a hint to use https.
+ */
 final class TlsStart extends ByteToMessageDecoder {
     private static final byte HANDSHAKE_RECORD = 0x16;
     private static final String HINT =

@@ -26,7 +26,11 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
-/** Names the user of each request as the console's listener would name a client. Keeps no password. */
+/**
+ * Authenticates the console's users by the rules of one Kafka listener, so that they get the same principals as its
+ * clients. With SASL, a user logs in once and then sends a session token. Otherwise the principal follows from the
+ * connection, such as from its certificate. No password is kept.
+ */
 public final class Entrance {
     /** Either a user with a password, or an OAuth token. */
     record Credential(String user, String password, String token) {

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 
-/** Makes an address wait after some failed logins, twice as long each time. Thread-safe. */
+/**
+ * Slows down the guessing of passwords at the console. After five failed logins an address must wait, twice as long
+ * after each further failure, up to 64 s. {@link Entrance} checks it before each login. Thread-safe.
+ */
 final class FailedLogins {
     static final int FREE = 5;
     private static final int MOST_DOUBLINGS = 6;

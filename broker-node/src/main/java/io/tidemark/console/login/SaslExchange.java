@@ -23,7 +23,10 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.apache.kafka.common.utils.Utils;
 
-/** Plays the client in a listener's own SASL exchange, in memory. Blocks. */
+/**
+ * Verifies a password or token from the console's login form. It plays the client in the listener's own SASL exchange,
+ * in memory, so the console accepts the same credentials as that listener. Blocks.
+ */
 final class SaslExchange {
     static final String PLAIN = "PLAIN";
     static final String OAUTH = "OAUTHBEARER";

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** The users who have logged in at this broker, by their random tokens. Thread-safe. */
+/**
+ * The console's login sessions: maps random bearer tokens to principals, in this broker's memory only. A session ends
+ * at logout, when it is idle or too old, or when its credential becomes invalid. Thread-safe.
+ */
 final class Sessions {
     static final Duration IDLE = Duration.ofMinutes(30);
     static final Duration LONGEST = Duration.ofHours(12);

@@ -1,2 +1,2 @@
-/** Finds out who uses the console, by the certificate and the logins of one listener. */
+/** Authenticates the console's users with the certificates and SASL mechanisms of one listener. */
 package io.tidemark.console.login;

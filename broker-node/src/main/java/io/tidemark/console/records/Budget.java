@@ -3,7 +3,10 @@ package io.tidemark.console.records;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/** The bytes and the time that one request may spend on records. Unpacked bytes count. */
+/**
+ * Limits the time and the decompressed bytes that one {@link Scan} spends, so that a search or a highly compressed
+ * batch cannot occupy a worker of the console for long.
+ */
 final class Budget {
     static final long BYTES = 64 << 20;
     private static final long NANOS = TimeUnit.SECONDS.toNanos(2);

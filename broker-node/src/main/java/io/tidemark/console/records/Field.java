@@ -7,7 +7,8 @@ import java.nio.CharBuffer;
 import java.util.HexFormat;
 
 /**
- * A key, a value or a header's value. It has either its text, or its bytes in hex if they are no UTF-8.
+ * A record's key, value or header value as the browser receives it. It has either text, or hex if the bytes are not
+ * UTF-8 or begin with a zero byte.
  *
  * @param size of the whole field, bytes
  * @param cut true if only the beginning is here

@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 
 /**
- * Selects records by their bytes. Each part may be null.
+ * The criteria of a record search in the console, which {@link RecordStream} applies. A record must meet all that are
+ * not null.
  *
  * @param key equals the whole key
  * @param contains is found in the key, the value or a header

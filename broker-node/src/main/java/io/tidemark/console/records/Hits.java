@@ -6,7 +6,10 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Keeps one page of the records that a scan finds in several partitions: the oldest ones, or the newest. */
+/**
+ * Collects one page of the matching records that a {@link Scan} finds in several partitions: the oldest ones, or the
+ * newest. The page is bounded in records and in bytes, so a better match displaces the worst one.
+ */
 final class Hits {
     static final int PAGE = 50;
     private static final int PAGE_BYTES = 1 << 20;

@@ -10,11 +10,16 @@ import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Tells how the transactions in the batches of one fetch have ended. It must meet all of them, in order. */
+/**
+ * Labels the transactional batches of one fetched partition as committed, aborted or undecided, from the response's
+ * list of aborted transactions. {@link Scan} must pass it every batch, in order.
+ */
 final class Outcomes {
     private final boolean stable;
+    /** The aborted transactions that begin after the batches seen so far. */
     private final Queue<FetchResponseData.AbortedTransaction> ahead =
             new PriorityQueue<>(Comparator.comparingLong(FetchResponseData.AbortedTransaction::firstOffset));
+    /** The producers whose aborted transaction has begun, and whose marker is still to come. */
     private final Set<Long> aborting = new HashSet<>();
 
     /** @param stable true if the fetch was one with read_committed */

@@ -40,12 +40,13 @@ final class RecordStream implements Closeable {
     private final DefaultRecordBatch batch;
     private final InputStream in;
     private final Filter filter;
+    /** The bytes to search for, one in each character; null if there are none. */
     private final String needle;
     private final Budget budget;
     private final int keptOfValue;
     private int read;
 
-    // Of the record that is being read.
+    // The unread bytes of the current record, and true once it is known to contain the needle.
     private int left;
     private boolean contained;
 

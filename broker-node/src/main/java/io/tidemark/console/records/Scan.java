@@ -25,12 +25,17 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** Reads the partitions of a topic as a consumer without a group, until a page is full or the {@link Budget} is spent. */
+/**
+ * One request's search through a topic, for the console's record browser. It fetches from the leaders in the user's
+ * name, without a group, until a page of matches is full, the partitions end or the {@link Budget} is spent. It blocks,
+ * and is used once.
+ */
 public final class Scan {
     private static final int FETCH_BYTES = 1 << 20;
     private static final int PARTITIONS_IN_A_FETCH = 64;
     private static final int MOST_DOWNLOAD_BYTES = 16 << 20;
 
+    /** The progress in one partition: the offsets from {@code next} up to {@code end}, exclusive, are left. */
     private static final class Place {
         final int partition;
         final long end;

@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 
 /**
- * A record as the browser receives it.
+ * A record that a search has found, as the console's API returns it. The offset is a string, because JavaScript rounds
+ * large numbers.
  *
  * @param transaction "committed", "aborted", "undecided" behind the last stable offset, or null
  * @param moreHeaders the number of headers that are left out

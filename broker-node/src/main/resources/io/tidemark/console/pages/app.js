@@ -21,7 +21,7 @@ import { Topics } from "./views/topics.js";
 const MESSAGE_MS = 6000;
 const THEME = "tidemark-theme";
 
-/** Each section has a view of all its things, and one of a single thing. */
+/** Each section has a list view, and may have a view of one item. */
 const SECTIONS = [
   ["Overview", Overview],
   ["Topics", Topics, Topic],
@@ -46,7 +46,7 @@ function View({ path: [section, name, ...rest] }) {
   return view ? h(view, { name, rest }) : h(Empty, { title: "The console has no such page" });
 }
 
-/** The overview has this among its problems. */
+/** Warns that no controller is active. The overview lists that among its problems. */
 function Doubt({ shown }) {
   const { data } = useApi(["cluster", "status"], {}, () => 5000);
   return shown && data?.doubt && h(Notice, { tone: "bad" }, data.doubt);

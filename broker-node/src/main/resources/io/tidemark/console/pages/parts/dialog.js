@@ -1,4 +1,4 @@
-// Dialogs for changes.
+// Dialogs that ask for input and confirmation before a change.
 import { createContext } from "preact";
 import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { h, visible } from "./dom.js";

@@ -1,4 +1,4 @@
-// The pieces of which every view is made.
+// Shared components of the views: cards, titles, tabs, fields, and loading and error states.
 import { useState } from "preact/hooks";
 import { h } from "./dom.js";
 import { adjust, link, route } from "./route.js";

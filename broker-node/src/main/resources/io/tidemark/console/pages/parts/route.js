@@ -1,4 +1,4 @@
-// Every view has its own address behind the #.
+// Routing: the URL's fragment holds the view and its parameters.
 import { useEffect, useState } from "preact/hooks";
 
 const WRITE_DELAY_MS = 150;

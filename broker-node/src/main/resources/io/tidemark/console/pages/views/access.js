@@ -1,3 +1,4 @@
+// The page of ACLs, SCRAM users and quotas.
 import { useApi } from "../parts/api.js";
 import { h } from "../parts/dom.js";
 import { Badge, Card, Command, Empty, Filter, Tabs, Title, loaded } from "../parts/frame.js";

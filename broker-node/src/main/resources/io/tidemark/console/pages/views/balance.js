@@ -1,3 +1,4 @@
+// Running reassignments, the balancer's plan, and the retirement of a broker.
 import { change, useApi } from "../parts/api.js";
 import { Action } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";

@@ -1,3 +1,4 @@
+// The list of brokers and controllers, and the page of one broker.
 import { useApi } from "../parts/api.js";
 import { TrafficCharts } from "../parts/chart.js";
 import { h } from "../parts/dom.js";

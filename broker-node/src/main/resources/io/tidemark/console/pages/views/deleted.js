@@ -1,3 +1,4 @@
+// The restorable deleted topics, on the page of topics.
 import { change, useApi } from "../parts/api.js";
 import { Action } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";

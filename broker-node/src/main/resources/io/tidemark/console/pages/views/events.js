@@ -1,3 +1,4 @@
+// Loads and lists events of the metadata log.
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { get } from "../parts/api.js";
 import { h } from "../parts/dom.js";

@@ -1,3 +1,4 @@
+// The dialog that finds a topic, group or partition by name.
 import { useEffect, useState } from "preact/hooks";
 import { useApi } from "../parts/api.js";
 import { Modal } from "../parts/dialog.js";

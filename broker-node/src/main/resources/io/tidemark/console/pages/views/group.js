@@ -1,3 +1,4 @@
+// The page of one group: lag, members, and the reset of its offsets.
 import { useState } from "preact/hooks";
 import { change, useApi } from "../parts/api.js";
 import { LagCharts } from "../parts/chart.js";

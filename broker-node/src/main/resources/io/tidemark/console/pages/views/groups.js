@@ -1,3 +1,4 @@
+// The list of groups with their lag.
 import { useApi } from "../parts/api.js";
 import { h } from "../parts/dom.js";
 import { Badge, Card, Command, Empty, Filter, Notice, Title, loaded } from "../parts/frame.js";

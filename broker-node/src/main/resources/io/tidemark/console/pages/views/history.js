@@ -1,3 +1,4 @@
+// The history page: a slider selects a past moment of the metadata log.
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import { POLL_MS, get, useApi } from "../parts/api.js";
 import { Session } from "../parts/dialog.js";

@@ -1,3 +1,4 @@
+// The login form, for a password or an OAuth token.
 import { useState } from "preact/hooks";
 import { send, setToken } from "../parts/api.js";
 import { h } from "../parts/dom.js";

@@ -1,3 +1,4 @@
+// Shows replicas and settings at the moment that the history page has selected.
 import { h } from "../parts/dom.js";
 import { Badge, Card, Choice, Empty } from "../parts/frame.js";
 import { Problems, RoleLegend, health, healthOfMany, nodeTone, partitionLink, role } from "../parts/health.js";

@@ -1,3 +1,4 @@
+// The start page: the cluster's problems, totals and traffic.
 import { useApi } from "../parts/api.js";
 import { TrafficCharts } from "../parts/chart.js";
 import { h } from "../parts/dom.js";

@@ -1,3 +1,4 @@
+// The partitions of a topic, and the page of one partition.
 import { useApi } from "../parts/api.js";
 import { TrafficCharts } from "../parts/chart.js";
 import { h } from "../parts/dom.js";

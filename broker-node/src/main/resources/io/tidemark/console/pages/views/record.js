@@ -1,3 +1,4 @@
+// Shows one record, as a preview or in full.
 import { useMemo, useState } from "preact/hooks";
 import { send } from "../parts/api.js";
 import { h } from "../parts/dom.js";

@@ -1,3 +1,4 @@
+// Searches and tails the records of a topic.
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { POLL_MS, get } from "../parts/api.js";
 import { h } from "../parts/dom.js";

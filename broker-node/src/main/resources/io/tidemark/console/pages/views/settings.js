@@ -1,3 +1,4 @@
+// The configuration of a topic or a broker.
 import { change, useApi } from "../parts/api.js";
 import { Action } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";

@@ -1,3 +1,4 @@
+// The time axis of the history page.
 import { useMemo } from "preact/hooks";
 import { h } from "../parts/dom.js";
 import { nodeTone } from "../parts/health.js";

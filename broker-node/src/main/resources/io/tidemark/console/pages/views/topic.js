@@ -1,3 +1,4 @@
+// The page of one topic: its tabs, and the dialogs to write a record and to delete the topic.
 import { change, useApi } from "../parts/api.js";
 import { Action, optionalNumber, pairs } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";

@@ -1,3 +1,4 @@
+// The list of topics, and the dialog that creates one.
 import { change, useApi } from "../parts/api.js";
 import { Action, optionalNumber, pairs } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
