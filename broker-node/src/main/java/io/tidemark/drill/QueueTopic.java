@@ -17,7 +17,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** A topic and the share group of the same name. */
+/**
+ * A queue for drills and benchmarks: a topic, and the share group of the same name that reads it. It writes records,
+ * and creates and polls share consumers.
+ */
 public record QueueTopic(String bootstrap, String name) {
     public static final Duration POLL = Duration.ofMillis(100);
     public static final int LIMIT_S = 120;

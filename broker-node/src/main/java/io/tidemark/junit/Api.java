@@ -1,6 +1,9 @@
 package io.tidemark.junit;
 
-/** The requests of clients that a fault can hit, under their names in Kafka's protocol. */
+/**
+ * The Kafka requests into which a test can inject a fault, with {@link TidemarkCluster#failNext} or
+ * {@link TidemarkCluster#loseNextResponse}. The names are those of the protocol.
+ */
 public enum Api {
     PRODUCE,
     FETCH,

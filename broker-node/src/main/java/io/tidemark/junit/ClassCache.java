@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The recorded classes of the child JVM. The first run on a machine records them as it ends, except in CI, where no second run
- * may follow.
+ * Manages the class archive (CDS, or the AOT cache from Java 25 on) that shortens the start of {@link ServerProcess}.
+ * The first run on a machine writes it as it ends, except in CI, where a second run may never follow.
  */
 final class ClassCache {
     private static final boolean AHEAD_OF_TIME = Runtime.version().feature() >= 25;

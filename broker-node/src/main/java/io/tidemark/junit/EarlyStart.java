@@ -5,7 +5,10 @@ import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
-/** Starts the child JVM as soon as JUnit knows that a test will need it. JUnit finds this class as a service. */
+/**
+ * Starts the clusters' child JVM as soon as the test plan shows a class with {@link Tidemark}, so that its start
+ * overlaps with earlier tests. JUnit finds this listener as a service.
+ */
 public final class EarlyStart implements TestExecutionListener {
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {

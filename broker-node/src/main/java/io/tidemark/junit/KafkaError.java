@@ -1,6 +1,6 @@
 package io.tidemark.junit;
 
-/** The errors that applications usually meet, under their names in Kafka's protocol. */
+/** Common errors of Kafka's protocol, with which {@link TidemarkCluster#failNext} can answer a request. */
 public enum KafkaError {
     UNKNOWN_SERVER_ERROR,
     UNKNOWN_TOPIC_OR_PARTITION,

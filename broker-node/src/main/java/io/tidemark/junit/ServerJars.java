@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The jars of the child JVM, which this library holds as resources and unpacks once.
+ * The class path of the child JVM that runs the test clusters. This library holds those jars as resources, so that they
+ * stay off the application's class path, and unpacks them once into a cache folder.
  *
  * @param folder has the jars; null in Tidemark's own build, where the tests' class path has a node's classes
  */

@@ -20,7 +20,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** The child JVM that runs all clusters of this JVM's tests. It ends when its standard input closes. Thread-safe. */
+/**
+ * Starts and calls the child JVM that runs all clusters of this JVM's tests, apart from the application's libraries.
+ * {@link TidemarkCluster} sends its calls over the child's standard streams ({@link Wire}). The child ends when its
+ * standard input closes. Thread-safe.
+ */
 final class ServerProcess {
     private static final long ANSWER_S = 120;
     /** Maven ends a JVM of tests 30 s after its last test. */
@@ -34,6 +38,7 @@ final class ServerProcess {
     private final Process process;
     private final PrintStream requests;
     private final AtomicLong numbers = new AtomicLong();
+    /** The unanswered calls, by request number. */
     private final Map<String, CompletableFuture<List<String>>> waiting = new ConcurrentHashMap<>();
     /** Completes with the child's last output when it has ended. */
     private final CompletableFuture<String> ended = new CompletableFuture<>();

@@ -4,8 +4,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The cluster of a test class. A method returns when all running brokers know its effect. It throws IllegalStateException with
- * the reason if that effect cannot be had. Thread-safe.
+ * A test's handle on the cluster that {@link Tidemark} has started: it gives the addresses, creates topics and injects
+ * faults. A method returns when all running brokers know its effect, or throws IllegalStateException with the reason.
+ * Thread-safe.
  */
 public final class TidemarkCluster {
     private final ServerProcess server;

@@ -15,7 +15,11 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** Ties a cluster to the life of a test class. A nested class without the annotation shares that of its outer class. */
+/**
+ * The JUnit extension behind {@link Tidemark}. It starts and closes the cluster of a test class, injects it as a
+ * parameter, and brings its brokers back between tests. A nested class without the annotation shares the cluster of its
+ * outer class.
+ */
 final class TidemarkExtension
         implements InvocationInterceptor,
                 BeforeAllCallback,

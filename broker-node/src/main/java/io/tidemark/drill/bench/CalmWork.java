@@ -4,7 +4,10 @@ import io.tidemark.drill.Servers;
 import io.tidemark.drill.bench.Departures.Departure;
 import java.util.List;
 
-/** Writes at full speed for a long time, and counts the replicas and leaders that this load alone has removed. */
+/**
+ * A benchmark of stability without faults. It produces at full speed for a long time, and counts the ISR shrinks and
+ * leader changes that this load alone causes.
+ */
 record CalmWork(String bootstrap, Servers servers, Departures departures, int seconds) {
     private static final String TOPIC = "bench-calm";
     private static final int PARTITIONS = 6;

@@ -18,8 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A producer and a consumer for each of the first partitions of a topic. A producer sends its next batch when its
- * consumer has the last one, so requests have the same size with any number of pairs.
+ * Keeps connections busy for {@link ManyConnections}, with a producer and a consumer for each of the first partitions
+ * of a topic. A producer sends its next batch when its consumer has the last one, so requests have the same size with
+ * any number of pairs.
  */
 final class ClientPairs implements AutoCloseable {
     private static final int RECORDS = 60;

@@ -3,7 +3,10 @@ package io.tidemark.drill.bench;
 import io.tidemark.drill.Servers;
 import io.tidemark.drill.Waiting;
 
-/** Measures brokers with 9,000 partitions, each of which has one record. */
+/**
+ * A benchmark of three brokers with 9,000 partitions of one record each. It measures their CPU and memory while idle,
+ * and the time of a controlled shutdown.
+ */
 record LargeCluster(String bootstrap, Servers servers) {
     private static final int TOPICS = 9;
     private static final int PARTITIONS = 1_000;

@@ -2,7 +2,7 @@ package io.tidemark.drill.bench;
 
 import io.tidemark.drill.Servers;
 
-/** Measures what the same bytes cost with 100 and with 1,000 busy connections. */
+/** A benchmark that compares the servers' CPU time per gigabyte with 100 and with 1,000 busy connections. */
 record ManyConnections(String bootstrap, Servers servers) {
     private static final String TOPIC = "bench-connections";
     private static final int FEW_PAIRS = 50;

@@ -10,7 +10,10 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
 
-/** Measures share groups whose member or leader is killed (Q8.5, Q8.8, Q8.9). */
+/**
+ * The benchmarks of share groups with faults. They measure the gap in delivery after a member or the leader is killed,
+ * and how many records a new group still gets after losing both (Q8.5, Q8.8, Q8.9).
+ */
 record QueueFaults(String bootstrap, Servers servers, Figures figures) {
     private static final int HELD = 100;
     private static final int PER_SECOND = 1_000;
@@ -59,7 +62,7 @@ record QueueFaults(String bootstrap, Servers servers, Figures figures) {
         return longest;
     }
 
-    /** Q4.14: a group with default settings loses its leader and its member before its first acknowledgement. */
+    /** A new group must lose no record if its leader and its member die before the first acknowledgement (Q4.14). */
     void firstRecords() {
         QueueTopic queue = new QueueTopic(bootstrap, "queue-first");
         try (Topics topics = new Topics(bootstrap)) {

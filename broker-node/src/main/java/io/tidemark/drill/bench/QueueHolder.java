@@ -12,7 +12,10 @@ import java.util.Iterator;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 
-/** A member in a process of its own, which takes the records of one poll and holds them until it is killed. */
+/**
+ * A share consumer in a child process, which acquires the records of one poll and never acknowledges them.
+ * {@link QueueFaults} kills it, because a consumer that is closed would release its records.
+ */
 public final class QueueHolder implements AutoCloseable {
     private static final String SAYS = "holder: ";
 

@@ -19,7 +19,10 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Measures share groups without faults (Q8.1 to Q8.4, Q8.6, Q8.7). */
+/**
+ * The benchmarks of share groups without faults: throughput and CPU time, commit latency, many slow members, and
+ * progress beside a record that one member holds (Q8.1 to Q8.4, Q8.6, Q8.7).
+ */
 record QueueWork(String bootstrap, Servers servers, int seconds, Figures figures) {
     private static final int MEMBERS = 32;
     private static final long WORK_NANOS = 5_000_000;

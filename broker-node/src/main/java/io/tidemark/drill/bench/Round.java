@@ -7,7 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The works of one process on one cluster. Their figures count only if no ISR has shrunk without a fault. */
+/**
+ * Validates the benchmarks (works) that one run of {@link BenchMain} makes on one cluster. It notes when each ran, and
+ * withdraws all figures if an ISR shrank during one that injects no fault: with fewer replicas in sync, results are not
+ * comparable.
+ */
 final class Round {
     /** These works cause a fault, count the shrinks themselves, or use no partition. */
     private static final Set<String> UNCHECKED = Set.of(
@@ -44,7 +48,7 @@ final class Round {
         }
     }
 
-    /** Returns false after it has told the reason and withdrawn the figures. */
+    /** Returns true if the figures count. Otherwise it prints the reason and withdraws them. */
     boolean verify(Supplier<List<Shrinks.Shrink>> log) {
         Optional<String> problem;
         try {

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the ISR shrinks of all partitions. */
+/** Finds all ISR shrinks in a controller's metadata log, so that {@link Round} can reject disturbed benchmarks. */
 final class Shrinks {
     /** @param atMs wall clock of the decision */
     record Shrink(long atMs, String text) {}

@@ -6,7 +6,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Compares what was written to a compacted topic with what its readers get, at any number of readings. */
+/**
+ * Checks a compacted topic (table) in a drill. It tracks the acknowledged and aborted writes, and compares each full
+ * read with them. A key that is lost, or returns after its deletion or abort, stays a finding even if a later read is
+ * correct.
+ */
 public final class TableContent {
     private final String topic;
     private final Map<String, String> live = new TreeMap<>();
@@ -16,7 +20,7 @@ public final class TableContent {
     private final Set<String> abortedRead = new TreeSet<>();
     private final Set<String> lost = new TreeSet<>();
 
-    /** Those of the last reading. */
+    /** The tombstones that the last read has found. */
     private final Set<String> tombstones = new TreeSet<>();
 
     public TableContent(String topic) {

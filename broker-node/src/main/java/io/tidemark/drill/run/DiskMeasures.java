@@ -14,7 +14,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Takes the measures of brokers with several disks. A time is missing if nothing has moved. */
+/**
+ * Computes a drill's results for brokers with several disks: the largest gap in usage between a broker's disks, the
+ * longest pause of a log that moved, and the longest failover after a disk fault. A time is missing if no such event
+ * occurred.
+ */
 final class DiskMeasures {
     private static final Pattern PAUSE = Pattern.compile("; it paused for (\\d+) ms");
 
@@ -34,7 +38,7 @@ final class DiskMeasures {
         return found;
     }
 
-    /** Asks the file systems, and not the brokers. */
+    /** Returns the largest gap between two disks of a broker in percentage points, as the file systems report it. */
     static long gap(DrillCluster cluster) {
         return cluster.brokers().stream()
                 .map(broker -> cluster.directories(broker).stream()

@@ -13,8 +13,8 @@ import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 
 /**
- * Runs the queues of a drill, if it has any. Before the steps, the first member of each one's share group takes its
- * records, and never acknowledges them. After the steps, another member must get them all (Q4.14).
+ * Checks in a drill that share groups lose no unacknowledged record. Before the drill's steps, one member of each group
+ * acquires records and never acknowledges them. After the steps, another member must get them all (Q4.14).
  */
 final class HeldQueues {
     private static final int JOBS = 100;

@@ -18,14 +18,19 @@ import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 
-/** Carries out the steps for brokers with several disks, and checks the conditions about them. */
+/**
+ * Carries out the drill steps that fill, break or repair one of a broker's disks, or move logs between them.
+ * {@link FaultInjector} calls it, also for the conditions about disks on which a step can wait.
+ */
 final class SeveralDisks {
     /** The gap at which a broker stops evening out its disks (D11). */
     private static final int EVEN_POINTS = 15;
 
     private final DrillCluster cluster;
     private final Admins admins;
+    /** The numbers of the disks that fail or hang, by broker. */
     private final Map<Integer, Set<Integer>> broken = new TreeMap<>();
+    /** The directory to which each replica was asked to move. */
     private final Map<TopicPartitionReplica, String> targets = new HashMap<>();
 
     SeveralDisks(DrillCluster cluster, Admins admins) {

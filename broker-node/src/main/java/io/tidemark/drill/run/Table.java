@@ -24,7 +24,11 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Writes, deletes and reads the keys of a compacted topic with one partition. One thread at a time. */
+/**
+ * A drill's workload on one compacted topic with one partition. It writes keys, tombstones and aborted transactions,
+ * and reads the topic back, so that {@link TableContent} can find lost or resurrected keys. {@link Tables} calls it, on
+ * one thread at a time.
+ */
 final class Table {
     private static final int KEYS = 20;
     private static final int LIMIT_S = 60;

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Runs the tables of a drill, if it has any, and carries out the steps that apply to them. */
+/** Holds a drill's workloads on compacted topics, one {@link Table} each, and passes the drill's steps to them. */
 final class Tables {
     private final Map<String, Table> byName = new LinkedHashMap<>();
 

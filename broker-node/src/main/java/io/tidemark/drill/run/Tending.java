@@ -22,7 +22,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Carries out the steps that use the balancer and undo. */
+/**
+ * Carries out the drill steps that run the balancer or restore a deleted topic. It also prepares work for the balancer:
+ * brokers that join later, and a topic of filler records (ballast) to move.
+ */
 record Tending(DrillCluster cluster, Admins admins) {
     private static final int LIMIT_S = 600;
     static final String BALLAST = "drill.ballast";

@@ -21,7 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Utils;
 
-/** The ports, directories and settings of the nodes of one cluster. */
+/**
+ * Builds the configuration of a test cluster's controller and brokers. It reserves their ports and formats their
+ * directories, which stay the same across restarts, until {@link #close} frees and deletes them.
+ */
 final class Layout implements AutoCloseable {
     static final String CLIENTS = "CLIENTS";
     /** The listener of replication and of this process's own requests, which no fault hits. */

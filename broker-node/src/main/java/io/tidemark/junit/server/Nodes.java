@@ -31,9 +31,13 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Utils;
 
-/** Starts and ends the nodes of one cluster. Each method returns when all serving brokers know its effect. */
+/**
+ * Starts, stops and pauses the controller and brokers of one test cluster, all embedded in this JVM.
+ * {@link TestCluster} calls it. A change returns when all serving brokers know its effect, so tests need not wait.
+ */
 final class Nodes {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** The interval at which an awaited condition is polled. */
     private static final long LOOK_MS = 2;
 
     private final Layout layout;

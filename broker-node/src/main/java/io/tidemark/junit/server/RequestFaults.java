@@ -18,7 +18,10 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 
-/** Holds the faults that wait for a client's request to any broker of a cluster. Thread-safe. */
+/**
+ * Injects a test's faults into client requests: an error, or a lost response. It wraps the request handler of each
+ * broker, and applies each queued fault to the next request of its API at any of them. Thread-safe.
+ */
 final class RequestFaults {
     /** For each API the errors to answer with; NONE loses the response. */
     private final Map<ApiKeys, Queue<Errors>> waiting = new ConcurrentHashMap<>();

@@ -20,8 +20,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Answers the requests of {@link Wire} until its standard input closes: {@code ServerMain FOLDER}. The clusters have their files
- * in that folder, which is removed in the end.
+ * The main class of the child JVM that runs the clusters of JUnit tests. Answers the requests of {@link Wire} until its
+ * standard input closes: {@code ServerMain FOLDER}. The clusters have their files in that folder, which is removed in
+ * the end.
  */
 public final class ServerMain {
     private final Path folder;

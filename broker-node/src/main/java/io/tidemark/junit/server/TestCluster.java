@@ -28,7 +28,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.Utils;
 
-/** Carries out the methods of {@link io.tidemark.junit.TidemarkCluster}, one at a time, and keeps a journal of the faults. */
+/**
+ * One test cluster inside the child JVM. {@link ServerMain} passes it the calls of
+ * {@link io.tidemark.junit.TidemarkCluster}, which it carries out one at a time. It keeps a journal of the faults,
+ * which a failed test prints.
+ */
 final class TestCluster {
     private static final Pattern TOPIC = Pattern.compile("([^:]+)(?::(\\d{1,9}))?");
     private static final Set<String> UNRECORDED = Set.of("leader", "waitingFaults", "history", "endTest", "recover");
@@ -40,6 +44,7 @@ final class TestCluster {
     /** The topics that faults have named. */
     private final Set<String> named = new TreeSet<>();
 
+    /** True once a test has ended. Faults from the set-up of the class thus stay for its first test. */
     private boolean tested;
     private boolean closed;
 

@@ -22,6 +22,7 @@ import java.util.function.Predicate;
  * read is reported and left out, so that a failed disk does not keep the tool from the others.
  */
 final class LogFolders {
+    /** A look is one listing of all data directories. */
     private static final int LOOKS_PER_SECOND = 20;
     private static final int MOST_LOOKS = 5 * LOOKS_PER_SECOND;
 

@@ -22,7 +22,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The options that all commands share: which partitions to read, where, and the output format. */
+/**
+ * The picocli mixin with the options that the commands of {@link LogTool} share: directories, partitions and output
+ * format. It also finds the selected replicas, and remembers for the exit status if something could not be read.
+ */
 final class LogOptions {
     @Option(
             names = "--dir",

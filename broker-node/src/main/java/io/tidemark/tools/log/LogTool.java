@@ -10,7 +10,10 @@ import java.nio.file.NotDirectoryException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Reads the logs of partitions from the data directories of brokers, which may be running, and has them repaired. */
+/**
+ * The command line behind {@code scripts/log.sh}. Its subcommands inspect, verify and compare partition logs directly
+ * in the data directories of brokers, which may be running, and have damage repaired or skipped.
+ */
 @Command(
         name = "log",
         mixinStandardHelpOptions = true,

@@ -21,6 +21,7 @@ final class RecordComparison {
 
     private static final int DIGEST_DIGITS = 16;
 
+    /** One of the compared replicas, with its position in the current pass. */
     private static final class Side {
         final ReplicaFiles replica;
         final RemovedRecords removed;

@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Reads the records of a replica in order, whatever the borders of their batches. Markers count as records. */
+/**
+ * A cursor over the records in one replica's files, transaction markers included. It hides the batch boundaries, so
+ * that {@link RecordComparison} can compare replicas that were compacted differently.
+ */
 final class RecordReader {
     /** The offset behind the last record. */
     static final long END = Long.MAX_VALUE;

@@ -21,7 +21,9 @@ final class RemovedRecords {
     /** The offset below which this replica is compacted. */
     private final long compactedTo;
 
+    /** Below this offset the replica has at most one record of each key (G1.30). */
     private final long settledTo;
+    /** Below this offset the replica may lack tombstones and markers (G1.30). */
     private final long purgedTo;
 
     /** For each producer: the offsets of its ABORT markers, each with that of its marker before. */

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/** The files of one replica. They are opened at first use, so a command has only those of one partition open. */
+/**
+ * The files of one replica as {@link LogTool} reads them. They are opened at first use, so a command has only those of
+ * one partition open, and are found again if a running broker moves the log to another disk.
+ */
 final class ReplicaFiles {
     private final String broker;
     private final Disk disk;

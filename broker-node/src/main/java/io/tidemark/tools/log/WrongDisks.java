@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the paths of a broker at which another disk is mounted, so that the logs of its own disk cannot be read. */
+/**
+ * Finds data directories at which the wrong disk is mounted: that of another broker or cluster, or one disk twice.
+ * {@link LogOptions} reports them, because the logs of the right disk would otherwise go unchecked without notice.
+ */
 final class WrongDisks {
     private WrongDisks() {}
 

@@ -18,7 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands that scripts/secure.sh runs. The help of cluster.sh explains them to the operator. */
+/**
+ * The command line that {@code scripts/secure.sh} runs to manage a cluster's security: it creates and rotates
+ * certificates, adds and removes users, and checks ports. The help of {@code cluster.sh} explains it to the operator.
+ */
 @Command(name = "secure", mixinStandardHelpOptions = true, description = "Keeps a cluster's certificates and users.")
 public final class SecureTool {
     private static final Pattern TIME = Pattern.compile("([1-9]\\d{0,3})([smhd])");
