@@ -576,7 +576,7 @@ abstract class ClusterScriptCases {
         assertThat(asked()).hasSize(2).last().asString().startsWith("FormatMain format");
     }
 
-    /** U4.4: the controllers' port cannot speak both protocols. */
+    /** The controllers' port cannot speak both protocols (U4.4). */
     @Test
     void secureChangesNothingWhileANodeRuns() throws Exception {
         runs(1, true);
@@ -595,7 +595,7 @@ abstract class ClusterScriptCases {
         assertThat(data.resolve("cluster.secured")).doesNotExist();
     }
 
-    /** U7.1. */
+    /** Once {@code secure} has begun, no node starts unsecured (U7.1). */
     @Test
     void noNodeStartsWithOpenPortsAfterAnInterruptedSecure() throws Exception {
         Files.writeString(inventory, Files.readString(inventory) + "set broker super.users=User:ann\n");

@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Finds the names in an answer: the fields of JSON, metrics with their labels, and lines of the form name=value. */
+/**
+ * Extracts the names that programs depend on from the output of a command or a page, as an {@link Offer}: JSON fields,
+ * metrics with their labels, and lines of the form name=value.
+ */
 final class Answers {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");

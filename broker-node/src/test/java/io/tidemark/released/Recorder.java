@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Writes the folder of a release from its sources and from its running jars. */
+/**
+ * Records the interfaces of a release, from its sources and its running jars, into the folder of resources against
+ * which {@link ReleasedInterfacesTest} checks later versions.
+ */
 final class Recorder {
     private final String release;
     private final Path jars;

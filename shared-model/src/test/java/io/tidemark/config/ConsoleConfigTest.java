@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Checks the address on which the console listens by default, and the errors for wrong console settings. */
 @Tag("core")
 class ConsoleConfigTest {
     private static BrokerConfig read(String listeners, String more) {

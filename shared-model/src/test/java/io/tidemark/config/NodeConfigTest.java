@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Node files as people save them, and as they were written for a secured Kafka. */
+/** Checks that a node reads its properties file however it was saved, and one written for a secured Kafka. */
 @Tag("core")
 class NodeConfigTest {
     private static final String CLEAN = """

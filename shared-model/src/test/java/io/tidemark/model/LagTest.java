@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks how a group's lag and its margin to retention follow from the first unread record. */
 @Tag("core")
 class LagTest {
     @ParameterizedTest(name = "{0}")

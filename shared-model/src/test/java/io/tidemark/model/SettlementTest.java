@@ -6,10 +6,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each settlement is written as its settled offset and its purged offset. */
+/**
+ * Checks which batches a compacted log may take from another replica without bringing a deleted key back. Each
+ * settlement is written as its settled offset and its purged offset.
+ */
 @Tag("core")
 class SettlementTest {
-    /** G1.33. */
+    /** A follower takes no batches with which it would be purged further than it is settled (G1.33). */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
                     in sync                                 | 10 5  | 0 | 30 | 20 15 | 10 5
@@ -27,7 +30,7 @@ class SettlementTest {
         assertThat(of(own).copying(of(leader), logStart, end)).isEqualTo(of(expected));
     }
 
-    /** G3.5. */
+    /** A repair takes no batches that could bring a deleted key back (G3.5). */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
                     neither log is compacted                   | 0 0   | 5  | 0 0   | true

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** U4.12: who is a node by its rights. */
+/** Checks when the right ClusterAction lets a certificate or an anonymous caller act as a node (U4.12). */
 @Tag("core")
 class NodeRightsTest {
     @ParameterizedTest

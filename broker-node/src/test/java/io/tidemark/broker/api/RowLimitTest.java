@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks that the limit on the partitions of one request allows for those of restorable deleted topics. */
 @Tag("core")
 class RowLimitTest {
     @Test

@@ -27,8 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * G1.13, G1.64: transactions and deleted keys leave nothing behind, in a user's topic and in those of the coordinators.
- * {@code -Dbounded.transactions=1000} gives each of the 20 producers that many at first, and then nine times as many.
+ * Transactions and deleted keys leave nothing behind, in a user's topic and in those of the coordinators (G1.13,
+ * G1.64). {@code -Dbounded.transactions=1000} gives each of the 20 producers that many at first, and then nine times as
+ * many.
  */
 @Tag("long")
 class BoundedLogsTest {

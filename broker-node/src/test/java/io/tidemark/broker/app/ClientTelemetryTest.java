@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Checks that the metrics which clients push reach the broker's exporter plugin, within the size limit. */
 @Tag("cluster")
 class ClientTelemetryTest {
     private static final int MOST_BYTES = 1 << 20;

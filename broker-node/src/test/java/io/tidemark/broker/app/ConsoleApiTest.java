@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Calls the console's HTTP API on a real cluster: record searches, changes, groups, charts and bad input. */
 @Tag("cluster")
 class ConsoleApiTest {
     private static ConsoleCluster cluster;

@@ -15,7 +15,7 @@ import java.util.List;
 import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.Awaitility;
 
-/** Calls the API of one console. */
+/** An HTTP client with which tests call the API of one broker's console, with or without a session token. */
 record ConsoleClient(HttpClient http, String address, String token) {
     private static final ObjectMapper JSON = new ObjectMapper();
 

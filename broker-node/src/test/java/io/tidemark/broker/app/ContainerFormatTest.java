@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A container with two disks starts for the second time (D6). */
+/** Checks which of its two disks a container formats, above all at its second start (D6). */
 @Tag("core")
 class ContainerFormatTest {
     @TempDir

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The variables and mounts of Kafka's image. */
+/** Checks how the variables and mounts of Kafka's and Bitnami's container images become a node's settings. */
 @Tag("core")
 class ContainerSettingsTest {
     @TempDir

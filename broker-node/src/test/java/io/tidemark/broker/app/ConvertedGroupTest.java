@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Q1.9: compaction leaves only the members' tombstones of the kinds that a group has had. */
+/**
+ * A coordinator loads a group that has changed its type, although compaction has left only the tombstones of its
+ * members of both types (Q1.9).
+ */
 @Tag("cluster")
 class ConvertedGroupTest {
     @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** G1.64: what a new coordinator has to read grows neither with the number of commits nor with the cleaner's back-off. */
+/** The log that a new coordinator loads grows neither with the commits nor with the cleaner's back-off (G1.64). */
 @Tag("long")
 class CoordinatorLoadTest {
     private static final String GROUP = "busy";

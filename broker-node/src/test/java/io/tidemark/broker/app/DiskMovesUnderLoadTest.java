@@ -37,7 +37,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** D9 on real threads and files. There is one broker, so no other replica can make up for a loss. */
+/**
+ * Logs move between disks under load without losing a record, on real threads and files (D9). There is one broker, so
+ * no other replica can make up for a loss.
+ */
 @Tag("cluster")
 class DiskMovesUnderLoadTest {
     private static final List<String> TOPICS =

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The clients of a listener whose only event loop hangs (D5). The drill disk-freezes has a real disk. */
+/** A listener turns clients away while its only event loop hangs (D5). The drill disk-freezes uses a real disk. */
 @Tag("cluster")
 class HangingLoopTest {
     private static final int ANY = Integer.MAX_VALUE;

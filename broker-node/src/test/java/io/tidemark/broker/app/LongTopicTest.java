@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Checks that brokers can delete a topic whose name has the maximum length. */
 @Tag("cluster")
 class LongTopicTest {
     private static final String TOPIC = "t".repeat(249);

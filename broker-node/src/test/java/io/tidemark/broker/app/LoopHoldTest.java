@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * X22: costly requests are answered, and the event loop can serve other connections meanwhile. The measure is the
+ * Costly requests are answered, and the event loop can serve other connections meanwhile (X22). The measure is the
  * processor time of the loop ({@link LoopProbe}), which a busy machine hardly changes.
  */
 @Tag("cluster")

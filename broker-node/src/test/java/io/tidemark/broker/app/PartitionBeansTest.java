@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nothing here reads the value of a metric, because that would refresh the broker's list of names. */
+/**
+ * Checks that a partition's MBeans follow its creation, leader change and deletion. Nothing here reads the value of a
+ * metric, because that would refresh the broker's list of names.
+ */
 @Tag("long")
 class PartitionBeansTest {
     private static final String FIRST = "beans-first";

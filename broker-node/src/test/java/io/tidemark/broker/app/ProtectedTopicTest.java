@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks that a topic with {@code deletion.protection} keeps its records and the broker's configured retention. */
 @Tag("cluster")
 class ProtectedTopicTest {
     @ParameterizedTest

@@ -24,7 +24,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Kafka's clients for share groups that read the topic of their own name. */
+/** Drives Kafka's clients in tests of queues. A queue is a topic with a share group of the same name. */
 record QueueClients(Admin admin, Map<String, Object> connection) {
     static final Map<String, Object> EXPLICIT = Map.of("share.acknowledgement.mode", "explicit");
     static final Map<String, Object> ONE_BY_ONE = Map.of(

@@ -77,7 +77,7 @@ class QueueFailoverTest {
         return Scrape.get(cluster.healthPort(leader()), path).body();
     }
 
-    /** Q8.9. */
+    /** A new group loses no record with its leader and its member (Q8.9). */
     @Test
     void q4_14_firstRecordsOfANewGroupOutliveLeaderAndMember() throws Exception {
         start(Map.of(), Map.of());
@@ -93,7 +93,10 @@ class QueueFailoverTest {
         assertThat(values(clients.workOff(JOBS, 100))).isEqualTo(numbers(0, 100));
     }
 
-    /** Q7.1, Q7.4. Each broker is killed in turn, so the leader and both coordinators move. */
+    /**
+     * A confirmed record never comes again (Q7.1), and none is passed over (Q7.4). Each broker is killed in turn, so
+     * the leader and both coordinators move.
+     */
     @Test
     void confirmedRecordsNeverReturnAndNoneIsLost() throws Exception {
         start(Map.of("num.network.threads", "3"), Map.of());
@@ -147,7 +150,10 @@ class QueueFailoverTest {
         }
     }
 
-    /** Q6.2, Q6.3, Q6.6. */
+    /**
+     * Metrics and {@code /why} show held records (Q6.2, Q6.3). A rejected record is archived only once its dead letter
+     * is written (Q6.6).
+     */
     @Test
     void whyExplainsHeldRecordsAndLettersWhichOutliveTheLeader() throws Exception {
         start(Map.of("health.port", "0"), Map.of());

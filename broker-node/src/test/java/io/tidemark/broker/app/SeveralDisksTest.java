@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Broker 1 has several disks, and the others one. A disk fails by being unmounted. */
+/**
+ * Checks the failure, return, addition and drain of disks on real brokers. Broker 1 has several disks, and the others
+ * one. A disk fails by being unmounted.
+ */
 @Tag("cluster")
 class SeveralDisksTest {
     private static final String TOPIC = "t".repeat(249);

@@ -205,7 +205,7 @@ class ShareRequestsTest {
         }
     }
 
-    /** Q8.2. */
+    /** A member reads on beside a held record (Q8.2). */
     @Test
     void q4_5_queueGoesOnBesideAHeldRecord() throws Exception {
         clients.write(queue, numbers(0, 1));
@@ -231,7 +231,7 @@ class ShareRequestsTest {
         assertThat(ranges(ann.fetch(AN_HOUR, verdict(0, 9, "2")))).isEqualTo("7-9/2");
     }
 
-    /** Q8.1: on Kafka the first members would use up the locks. */
+    /** On Kafka the first members would use up the locks (Q8.1). */
     @Test
     void q4_6_sixteenMembersAllGetWork() throws Exception {
         List<Session> members = new ArrayList<>();
@@ -270,7 +270,7 @@ class ShareRequestsTest {
         assertThat(ranges(ann.receive())).isEqualTo("2-2/1");
     }
 
-    /** Q4.11, Q5.3. */
+    /** The end of a connection releases its member's records (Q4.11), unless a newer session has them (Q5.3). */
     @Test
     void recordsGoBackWithTheConnectionOfTheNewestSession() throws Exception {
         clients.write(queue, numbers(0, 3));

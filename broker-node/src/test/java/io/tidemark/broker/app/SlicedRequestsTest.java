@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** X22: requests and responses that take several turns of several loops lose no record, and keep their order. */
+/** Requests and responses that take several turns of several loops lose no record, and keep their order (X22). */
 @Tag("cluster")
 class SlicedRequestsTest {
     /** More than a slice for each of two loops. */

@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One start names all its refusals, wherever the ignored request for protection stands (U4.13). */
+/**
+ * A node refuses to start if it would ignore a security setting in a file, a variable or a JVM option, and names all
+ * such settings at once (U4.13).
+ */
 @Tag("core")
 class StartCheckTest {
     private static final String TOKENS = "KAFKA_LISTENERS=PLAINTEXT://127.0.0.1:1,SASL_PLAINTEXT://127.0.0.1:2"

@@ -90,7 +90,7 @@ class StreamsGroupTest {
         assertThat(hidden.toString()).doesNotContain(changelog);
     }
 
-    /** Q1.3. The first topic overdraws the quota, as on Kafka. */
+    /** Topics are created within the member's quota (Q1.3). The first one overdraws it, as on Kafka. */
     @Test
     void internalTopicsCountAgainstTheQuotaOfTheirMember() throws Exception {
         cluster.add(
@@ -106,7 +106,7 @@ class StreamsGroupTest {
                 .containsIgnoringCase("quota");
     }
 
-    /** Q1.4 */
+    /** The status MISSING_INTERNAL_TOPICS carries the reasons (Q1.4). */
     @Test
     void memberLearnsWhyTopicsAreMissing() {
         Topology topology = StreamsMember.topology(INPUT, "a", "b", "c", "d", "e");
@@ -116,7 +116,7 @@ class StreamsGroupTest {
                 .contains("not created: a (INVALID_REPLICATION_FACTOR", ") and 2 more");
     }
 
-    /** Q1.2 */
+    /** A topology with an illegal name or an internal topic of the brokers is invalid (Q1.2). */
     @Test
     void badTopologiesAreRefused() {
         Topology twice = StreamsMember.topology(INPUT);
@@ -132,7 +132,7 @@ class StreamsGroupTest {
         }
     }
 
-    /** Q1.6: the controllers have a list of their own. */
+    /** A group's settings override the broker's (Q1.6). The controllers have their own list of these keys. */
     @Test
     void everyKeyOfAGroupCanBeSet() throws Exception {
         ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "tuned");

@@ -40,7 +40,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** R7.84 to R7.88 with real brokers and Kafka's clients. */
+/**
+ * A deleted topic is invisible to clients, and a restore brings back its records and offsets (R7.84 to R7.88). The
+ * tests use real brokers and Kafka's clients.
+ */
 @Tag("cluster")
 class TopicRestoreTest {
     private static BrokerCluster cluster;

@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks that a periodic job ends its broker only if a write to the data directory fails. */
 @Tag("core")
 class UpkeepJobTest {
     private final List<String> fatal = new ArrayList<>();

@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Builds requests for the first partitions of one topic. */
+/** Builds Produce and Fetch requests that name many partitions of one topic, for tests of large requests. */
 final class WideRequests {
     static final String TOPIC = "wide";
 

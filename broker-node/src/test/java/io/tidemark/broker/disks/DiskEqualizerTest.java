@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** D11, on two disks of 100 bytes. */
+/** Replicas move from a full disk to an emptier one until the gap is small (D11). Both disks hold 100 bytes. */
 @Tag("core")
 class DiskEqualizerTest {
     private static DiskState disk(String id, long used, boolean cordoned) {

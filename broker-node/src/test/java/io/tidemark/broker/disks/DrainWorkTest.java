@@ -52,7 +52,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each round of the keeper surveys all noted moves, so the number of rounds must not grow with the logs of a drain. */
+/**
+ * Each round of {@link DiskKeeper} inspects all pending moves, so the number of rounds must not grow with the number of
+ * logs on a disk that is drained.
+ */
 @Tag("core")
 class DrainWorkTest {
     /** @param looks at a drive, which each round takes */

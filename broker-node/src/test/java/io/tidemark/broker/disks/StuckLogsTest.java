@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** D14, on the disks a and b with 1,000 bytes and a reserve of 100. The log is on a. */
+/**
+ * A replica that waits for room moves to a disk on which it fits (D14). The disks a and b have 1,000 bytes and a
+ * reserve of 100, and the log is on a.
+ */
 @Tag("core")
 class StuckLogsTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 1), 0);

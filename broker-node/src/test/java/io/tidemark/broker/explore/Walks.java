@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Follows random paths from the first state. A search by distance ends after about ten moves, but the return of three
- * brokers from an outage takes thirty. Each path is drawn from its number, so a run can be repeated.
+ * Explores the model of a cluster along random paths from its first state. A breadth-first search ends after about ten
+ * moves, but the return of three brokers from an outage takes thirty. Each path is drawn from its number, so a run can
+ * be repeated.
  */
 final class Walks {
     private static final int LENGTH = 140;

@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks how the report of a nearly full disk names the topics that occupy it. */
 @Tag("core")
 class DiskPressureTest {
     @Test

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks when the set of per-partition metrics counts as changed, and that a sink can leave them out. */
 @Tag("core")
 class PartitionMetricsTest {
     private static final int SELF = 1;

@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks which replicas of a restarted broker count as not yet back in their ISRs. */
 @Tag("core")
 class RejoiningTest {
     private static final PartitionId PARTITION = new PartitionId(new TopicId(1, 2), 0);

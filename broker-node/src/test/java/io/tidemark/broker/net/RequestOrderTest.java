@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which requests of a connection wait for each other (R4.60). */
+/** Checks which requests of a connection wait for each other (R4.60). */
 @Tag("core")
 class RequestOrderTest {
     @ParameterizedTest

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs with NIO and with the usual transport, which is epoll on Linux. */
+/**
+ * Checks that another thread can shut a socket down while its event loop hangs. Runs with NIO and with the usual
+ * transport, which is epoll on Linux.
+ */
 @Tag("cluster")
 class SocketShutdownTest {
     private final SocketShutdown sockets = new SocketShutdown();

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks how many logs an event loop begins to create in each turn, so that a large topic does not starve it. */
 @Tag("core")
 class LogCreationsTest {
     private final LogCreations creations = new LogCreations();

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** D9 on one loop: a move beside a fast producer, and away from a disk that hangs. */
+/** Moves a log between disks on one event loop: beside a fast producer, and away from a disk that hangs (D9). */
 @Tag("core")
 class LogMoveTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);
@@ -54,7 +54,7 @@ class LogMoveTest {
     private final Deque<Runnable> diskWork = new ArrayDeque<>();
     private final List<String> answers = new ArrayList<>();
 
-    /** What happens while a step that syncs the copy reads the index of the source. */
+    /** Runs while a step that syncs the copy reads the index of the source. */
     private Runnable duringSync = () -> {};
 
     private LogDirectory source;
@@ -136,7 +136,7 @@ class LogMoveTest {
         assertThat(host.sizeInBytes()).isGreaterThan(1_100_000);
     }
 
-    /** D13. The target has room at first; then the log grows, or other files do. */
+    /** No copy uses a disk's reserve (D13). The target has room at first; then the log grows, or other files do. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void moveEndsWhenItsRestNoLongerFits(boolean logGrows) throws IOException {
@@ -159,7 +159,7 @@ class LogMoveTest {
         assertThat(SpareFolder.list(disk, target.path())).isEmpty();
     }
 
-    /** D8 needs the target for the new replica, and the read may never return. */
+    /** The rebuild of the replica needs the target (D8), and the read may never return. */
     @Test
     void sourceThatHangsDoesNotHoldTheTarget() throws IOException {
         List<Boolean> free = new ArrayList<>();
@@ -197,7 +197,10 @@ class LogMoveTest {
                 .isSameAs(target);
     }
 
-    /** R7.112. Kafka's tool leaves its throttle behind until somebody runs it with --verify. */
+    /**
+     * The balancer's moves have quotas of their own (R7.112). Kafka's tool leaves its throttle behind until somebody
+     * runs it with --verify.
+     */
     @Test
     void throttleOfKafkaDoesNotHoldTheTargetOfTheBalancer() {
         TopicSettings usual = TopicSettings.defaults(LogSettings.DEFAULTS);

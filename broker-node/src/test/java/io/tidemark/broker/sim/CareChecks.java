@@ -12,7 +12,10 @@ import io.tidemark.model.metadata.Placing;
 import java.util.Optional;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** Checks the promises of the balancer and of undo (R7.84, R7.111, R7.113), and counts their work. */
+/**
+ * Checks in the simulation that the balancer's moves keep partitions safe (R7.111, R7.113), and that restorable deleted
+ * topics stay hidden from consumers (R7.84). It also counts such events.
+ */
 final class CareChecks {
     final Multiset<String> seen = TreeMultiset.create();
 

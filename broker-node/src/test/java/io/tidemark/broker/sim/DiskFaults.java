@@ -142,7 +142,7 @@ record DiskFaults(Simulation sim, Chance chance, boolean slowToMend) {
                         : null;
     }
 
-    /** D9: of the two directories of a move, at most one has the log under its plain name. */
+    /** Of the two directories of a move, at most one has the log under its plain name (D9). */
     static void checkOnePlainLog(Process process) {
         for (PartitionHost host : process.hosts()) {
             if (host.move() != null

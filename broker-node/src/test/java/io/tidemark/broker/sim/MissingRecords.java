@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The exposed batches that a leader lacks after a restore, and which replicas must keep them if they are given up (B27). */
+/**
+ * Tracks, for {@link RestoreChecks}, the batches that clients could see (exposed batches) and that a leader lacks after
+ * its disk was restored from a snapshot. It decides which of them a replica must set aside before truncating (B27).
+ */
 final class MissingRecords {
     /** A replica as it last was before it truncated these batches. */
     private record Holder(LogContent content, long highWatermark) {

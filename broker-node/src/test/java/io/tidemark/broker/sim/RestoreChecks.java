@@ -20,9 +20,10 @@ import java.util.stream.Stream;
  * Checks that no exposed record is lost silently after the snapshot of a running broker was restored.
  *
  * <p>The cluster cannot know that this broker lacks records, so it may stay in the ELR and be elected. It is then a
- * <em>short leader</em>, and must give way to a replica that has them. It may be too late for that only if another replica
- * without them has joined its ISR, or if it has waited for the lag limit with a min ISR of 1 (B26). The records are then given up, and must be in the files that some replica has set
- * aside. A partition is in doubt from the restore until its ISR is full again.
+ * <em>short leader</em>, and must give way to a replica that has them. It may be too late for that only if another
+ * replica without them has joined its ISR, or if it has waited for the lag limit with a min ISR of 1 (B26). The records
+ * are then given up, and must be in the files that some replica has set aside. A partition is in doubt from the restore
+ * until its ISR is full again.
  */
 final class RestoreChecks {
     private static final Pattern WRITER = Pattern.compile("^\\[(?<log>(?<topic>\\S+)-(?<partition>\\d+))] .*"
@@ -170,9 +171,9 @@ final class RestoreChecks {
     }
 
     /**
-     * B27: called when a broker logs that it has set records aside. Without a loss of data there are two reasons for that:
-     * a leader that gives way keeps what it has acknowledged with acks=1, and a follower cannot tell records that their
-     * writer has truncated from records that it has lost.
+     * Called when a broker logs that it has set records aside (B27). Without a loss of data there are two reasons for
+     * that: a leader that gives way keeps what it has acknowledged with acks=1, and a follower cannot tell records that
+     * their writer has truncated from records that it has lost.
      */
     void setAside(String message) {
         sim.trace().note("set aside", message);

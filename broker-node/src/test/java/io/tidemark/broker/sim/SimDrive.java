@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** One of several data directories in one process, opened and guarded as {@code DataDrive} does it. */
+/** One of several data directories of a simulated broker, opened and guarded as {@code DataDrive} does it. */
 final class SimDrive implements Drive {
     static final long CAPACITY = 1 << 20;
 

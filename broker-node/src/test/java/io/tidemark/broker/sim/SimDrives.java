@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** The directories of a process that has several, with their real keeper. */
+/** The data directories of a simulated broker that has several. The real {@link DiskKeeper} manages them. */
 final class SimDrives {
     interface Write {
         void to(LogDirectory directory) throws IOException;

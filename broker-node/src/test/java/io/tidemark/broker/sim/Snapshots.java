@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Copies the data directory of a running broker, and puts the copy back some seconds later. Unless the broker has
- * restarted in between, its evidence then calls the directory intact.
+ * A fault of the simulation: copies the data directory of a running broker, and puts the copy back some seconds later.
+ * Unless the broker has restarted in between, it takes the directory for intact.
  */
 record Snapshots(Simulation sim, Chance chance, FaultAtlas atlas) {
     private static final long SECOND = 1_000_000;

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 
-/** One disk of a machine. It can die, hang, come back without what was unsynced, or be replaced. */
+/** One disk of a simulated machine. It can die, hang, come back without its unsynced data, or be replaced. */
 final class Volume implements SimDisk.Faults {
     final Path root;
     /** Null unless the disks of this seed fill up. */

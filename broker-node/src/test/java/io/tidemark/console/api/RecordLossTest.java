@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks which changes of a topic's settings the console treats as able to lose records. */
 @Tag("core")
 class RecordLossTest {
     /** An empty second column removes the topic's own value. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks the expiry and the limits of console sessions, and the delay after failed logins. */
 @Tag("core")
 class SessionsTest {
     private static final KafkaPrincipal ALICE = new KafkaPrincipal("User", "alice");

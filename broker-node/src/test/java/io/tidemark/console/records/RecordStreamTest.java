@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Checks that the console searches large records in chunks, and does not trust the lengths that a batch claims. */
 @Tag("core")
 class RecordStreamTest {
     private static RecordStream open(MemoryRecords records, String contains) {

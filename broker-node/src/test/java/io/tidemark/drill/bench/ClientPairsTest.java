@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Checks that the benchmark's producer and consumer pairs move and count the requested bytes. */
 @Tag("cluster")
 class ClientPairsTest {
     @Test

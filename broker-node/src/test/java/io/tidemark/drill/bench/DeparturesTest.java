@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks how the benchmarks find ISR shrinks and leader changes in a partition's history. */
 @Tag("core")
 class DeparturesTest {
     @Test

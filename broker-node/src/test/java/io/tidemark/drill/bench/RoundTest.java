@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks that an ISR shrink without an injected fault invalidates the figures of a benchmark run. */
 @Tag("core")
 class RoundTest {
     private static final String LOG = """

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks that a drill finds lost, deleted and aborted keys in any read of a compacted topic. */
 @Tag("core")
 class TableContentTest {
     /** A reading has {@code KEY=VALUE} for a record, and {@code KEY} for a tombstone. A second reading is right. */

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks how the steps and measures for several disks are read from a drill's file. */
 @Tag("core")
 class DisksReaderTest {
     private static final String SOUND = """

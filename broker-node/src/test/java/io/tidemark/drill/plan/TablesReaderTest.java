@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks how compacted topics (tables) are read from a drill's file. */
 @Tag("core")
 class TablesReaderTest {
     private static final String SOUND = """

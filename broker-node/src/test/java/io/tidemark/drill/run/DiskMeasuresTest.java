@@ -12,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks how a drill measures the time from a disk fault to the next leader. */
 @Tag("cluster")
 class DiskMeasuresTest {
     private static final Fault FAULT = new Fault(Action.FAIL_DISK, 1_000, 5_000, Set.of(1), "", "");

@@ -29,7 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** D2 to D10. Broker 1 has the disks a, b and c, and its replica of t-0 is on a. */
+/**
+ * Checks how the controller tracks the disk of each replica through failures, moves and rebuilds (D2 to D10). Broker 1
+ * has the disks a, b and c, and its replica of t-0 is on a.
+ */
 @Tag("core")
 class DisksTest {
     private static final long GIB = 1L << 30;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** R7.83. */
+/** A topic with {@code deletion.protection=true} is not deleted, and its retention is not shortened (R7.83). */
 @Tag("core")
 class ProtectionRulesTest {
     private static final ConfigResource TOPIC = ConfigResource.topic("t");

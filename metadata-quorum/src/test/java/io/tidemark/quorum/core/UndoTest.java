@@ -23,7 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** R7.84 to R7.86. */
+/**
+ * With {@code undo.retention.ms}, the controller hides a deleted topic until it is restored or purged (R7.84 to R7.86).
+ */
 @Tag("core")
 class UndoTest {
     private final TestCluster c = TestCluster.baseline(3, 2, false);

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Broker 1 moves orders-1 from /a to /b. Then /a fails, and orders-0 is rebuilt on /b. */
+/**
+ * Checks how the tool for the metadata log shows disks. Broker 1 moves orders-1 from /a to /b. Then /a fails, and
+ * orders-0 is rebuilt on /b.
+ */
 @Tag("core")
 class DiskHistoryTest {
     @TempDir

@@ -30,7 +30,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the window with the states that a log had when it was written. The log has keyframes and void entries. */
+/**
+ * Compares the past images that {@link HistoryWindow} rebuilds with those that the metadata log had when it was
+ * written. The log has keyframes and void entries.
+ */
 @Tag("core")
 class HistoryWindowTest {
     private static final int SEGMENTS = 4;

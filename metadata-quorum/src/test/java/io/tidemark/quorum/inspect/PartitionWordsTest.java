@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks the sentences with which the metadata history explains a change of a partition. */
 @Tag("core")
 class PartitionWordsTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);
@@ -32,7 +33,7 @@ class PartitionWordsTest {
                 ID, leader, isr, null, null, null, null, null, null, null, null, longerLog, null));
     }
 
-    /** B26. The cause of an entry has the reasons of its first partitions only. */
+    /** A leader gives way to a longer log (B26). An entry's cause has the reasons of its first partitions only. */
     @Test
     void electionOfALongerLogIsNamedWithoutTheCause() {
         PartitionState created = fold(

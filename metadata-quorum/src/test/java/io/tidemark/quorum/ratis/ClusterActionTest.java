@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** U4.12: the ACLs that make a principal a node. */
+/** Checks which ACLs grant ClusterAction, and so let a principal act as a node (U4.12). */
 @Tag("core")
 class ClusterActionTest {
     @ParameterizedTest

@@ -21,7 +21,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Broker 1 has orders-0 in /a, and a second disk /b. The min ISR is 1. */
+/**
+ * Checks how the status and health reports treat disks. Broker 1 has orders-0 in /a, and a second disk /b. The min ISR
+ * is 1.
+ */
 @Tag("core")
 class DiskStatusTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 1), 0);

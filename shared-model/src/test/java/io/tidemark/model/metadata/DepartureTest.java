@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks how the reason for fencing a broker is classified, so that a failure does not pass for a shutdown. */
 @Tag("core")
 class DepartureTest {
     @ParameterizedTest

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The fold derives the elections of a partition with the replicas 1 to 3 and a min ISR of 2. */
+/**
+ * Checks the history of elections that an image derives from metadata records, for a partition with the replicas 1 to 3
+ * and a min ISR of 2.
+ */
 @Tag("core")
 class LeaderHistoryTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);

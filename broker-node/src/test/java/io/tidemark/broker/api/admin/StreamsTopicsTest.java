@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Q1.3, Q1.4 */
+/**
+ * The internal topics of a streams group are created with one attempt for a name at a time (Q1.3), and with a pause
+ * after a failure (Q1.4).
+ */
 @Tag("core")
 class StreamsTopicsTest {
     private static final long RETRY_MS = 10_000;

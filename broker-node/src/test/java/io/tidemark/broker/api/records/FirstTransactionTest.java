@@ -135,7 +135,7 @@ class FirstTransactionTest extends HandDrivenBroker {
         assertThat(refusal.message()).contains(": controller 102 (reads 1), broker 2 (reads 1);");
     }
 
-    /** T1.3. */
+    /** A client gets no fatal error where a retriable one is true (T1.3). */
     @Test
     void controllerThatIsDownIsWorthARetry() {
         voters.put(102, 0);

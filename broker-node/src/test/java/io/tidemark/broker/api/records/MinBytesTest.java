@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** When a fetch with fewer than its minimum of bytes is answered (R4.20). */
+/** Checks when a fetch is answered although it has fewer than its minimum of bytes (R4.20). */
 @Tag("core")
 class MinBytesTest extends HandDrivenBroker {
     private static final int BATCH = batch(1_000).sizeInBytes();

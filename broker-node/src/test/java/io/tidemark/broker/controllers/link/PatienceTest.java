@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks how a broker adapts its timeouts and retry delays to the response times of the controllers. */
 @Tag("core")
 class PatienceTest {
     private static final MonoTime NOW = new MonoTime(-5_000);

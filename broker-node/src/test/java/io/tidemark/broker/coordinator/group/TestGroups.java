@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 
-/** Builds the groups of broker 1, for tests that use no share group. */
+/** Builds the group coordinator of broker 1, for tests that use no share group. */
 public final class TestGroups {
     private TestGroups() {}
 

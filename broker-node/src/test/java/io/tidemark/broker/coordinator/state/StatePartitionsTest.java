@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks that a coordinator cannot append to its internal topic in an outdated leader epoch. */
 @Tag("core")
 class StatePartitionsTest {
     private final FakeQuorum quorum = new FakeQuorum();

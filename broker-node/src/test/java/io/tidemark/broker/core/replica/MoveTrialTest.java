@@ -7,7 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** R7.112, R7.114: broker 1 leads, and the balancer moves the last replica of the ISR to broker 3. */
+/**
+ * The target of a balancer's move is on trial until it keeps up: it neither joins the ISR nor delays producers (R7.112,
+ * R7.114). Broker 1 leads, and the last replica of the ISR moves to broker 3.
+ */
 @Tag("core")
 class MoveTrialTest {
     private World world;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** R5.36 */
+/** A later batch of an unknown producer must not overtake its first one, which may have been refused (R5.36). */
 @Tag("core")
 class OvertakingTest {
     private static final long LATER = Overtaking.POSSIBLE_FOR_MS;

@@ -8,7 +8,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/** Follows each record of a simulated queue by what its members see, and checks Q7.1, Q7.2, Q7.4 and Q7.5. */
+/**
+ * Follows each record of a simulated share partition by what its members see. It checks that no confirmed record
+ * returns (Q7.1), none has two holders (Q7.2), none is passed over (Q7.4), and the start offset never goes back (Q7.5).
+ */
 final class QueueJudge {
     static final int LARGEST_BATCH = 8;
 

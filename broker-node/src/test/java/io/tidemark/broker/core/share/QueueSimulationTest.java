@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Q7.1 to Q7.6. {@code -Dqueue.seeds=N} runs more histories. */
+/**
+ * Checks in random histories of {@link QueueSimulation} that delivery is safe, complete and fair (Q7.1 to Q7.6), and
+ * that planted bugs are found. {@code -Dqueue.seeds=N} runs more histories.
+ */
 @Tag("cluster")
 class QueueSimulationTest {
     private static final int SEEDS = Integer.getInteger("queue.seeds", 3_000);

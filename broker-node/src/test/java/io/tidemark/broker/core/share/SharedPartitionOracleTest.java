@@ -46,7 +46,7 @@ class SharedPartitionOracleTest {
         assertThat(compared).isGreaterThan(10_000);
     }
 
-    /** Q4.7: Kafka hands out records that have failed often together with those before them in their range. */
+    /** Kafka hands out records that have failed often together with those before them in their range (Q4.7). */
     private boolean hasSuspectsBehindOthers() {
         int threshold = Math.max(2, (ours.limits.deliveries() + 1) / 2);
         Set<Span> withOthers = new HashSet<>();

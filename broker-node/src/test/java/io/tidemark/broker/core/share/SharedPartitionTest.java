@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks how a share partition acquires, locks and acknowledges records. A run is an offset range in one state. */
 @Tag("core")
 class SharedPartitionTest {
     private static final Demand USUAL = new Demand(500, 500, false);
@@ -36,7 +37,10 @@ class SharedPartitionTest {
                 .isEqualTo(expected);
     }
 
-    /** Q8.2. Finished records are one run, in memory and in the store, however each of them has ended. */
+    /**
+     * A member reads on beside a held record (Q8.2). Finished records are one run, in memory and in the store, however
+     * each of them has ended.
+     */
     @Test
     void q4_5_heldRecordStopsNobody() {
         queue.take("slow", ONE);
@@ -69,7 +73,7 @@ class SharedPartitionTest {
         assertThat(queue.take("a", USUAL)).isEqualTo("10000-10499/1");
     }
 
-    /** Q8.1. */
+    /** The record locks are divided among the members, so that many slow ones all have work (Q8.1). */
     @ParameterizedTest
     @CsvSource({"4, 100, 500", "5, 100, 400", "16, 147, 125", "200, 1, 10", "8, 2000, 250"})
     void q4_6_everyMemberGetsItsShare(int members, int batch, long share) {

@@ -4,7 +4,7 @@ import java.util.List;
 import org.apache.kafka.coordinator.share.PersisterStateBatchCombiner;
 import org.apache.kafka.server.share.persister.PersisterStateBatch;
 
-/** The stored state of one share partition. Kafka's own class merges the runs. */
+/** Stands in for the share coordinator's state of one partition. Kafka's own class merges the offset ranges. */
 final class SimulatedStore {
     private long start = -1;
     private int leaderEpoch;

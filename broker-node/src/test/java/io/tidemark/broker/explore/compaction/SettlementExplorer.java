@@ -111,7 +111,7 @@ final class SettlementExplorer {
         }
     }
 
-    /** G1.37: an interrupted copy is given up. */
+    /** An interrupted copy is given up (G1.37). */
     private List<ModelLog> elected(List<ModelLog> state, int replica) {
         List<ModelLog> all = new ArrayList<>(state);
         all.add(0, all.remove(replica));
@@ -197,7 +197,7 @@ final class SettlementExplorer {
         }
     }
 
-    /** G3.5: the source has the same history as far as it has compacted. */
+    /** The source has the same history as far as it has compacted (G3.5). */
     private void repairs(ModelLog log, ModelLog source, Consumer<ModelLog> becomes) {
         int common = common(log, source);
         for (int offset = 0; offset < common && source.completeFrom() <= common; offset++) {

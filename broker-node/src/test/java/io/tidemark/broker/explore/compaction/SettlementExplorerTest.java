@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** G1.36. */
+/**
+ * No reachable state of a small compacted partition brings a deleted or aborted value back (G1.36). The search must
+ * find a breach as soon as one rule is left out.
+ */
 @Tag("cluster")
 @Tag("simulation")
 class SettlementExplorerTest {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Checks the time series behind the console's charts: gaps, old points, and the bound on the number of topics. */
 @Tag("core")
 class ChartsTest {
     private static final long NOW_MS = TimeUnit.DAYS.toMillis(20_000);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks that the number of lag metrics stays bounded for many partitions. */
 @Tag("core")
 class LagMetricsTest {
     @ParameterizedTest

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** R7.112. Rates are in MB/s. */
+/** The balancer's copy rate rises by steps, and halves when producers wait longer (R7.112). Rates are in MB/s. */
 @Tag("core")
 class MovePaceTest {
     @ParameterizedTest

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** B28: what a log counts as synced is on the device, although a failed sync has left its pages in the cache. */
+/** Data that a log counts as synced is on the device, although a failed sync has left pages in the cache (B28). */
 @Tag("core")
 class FailedSyncTest {
     private static final Path ROOT = Path.of("/data");

@@ -36,7 +36,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** D9: a crash at each operation of a move between two disks, which then come back in any order. */
+/**
+ * A crash at any operation of a move between two disks leaves exactly one complete log, in whichever order the disks
+ * come back (D9).
+ */
 @Tag("core")
 class MoveCrashTest {
     /** With this partition, even the plain name of the folder is cut. */

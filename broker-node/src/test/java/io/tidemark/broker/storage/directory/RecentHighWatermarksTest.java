@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks the unsynced file of recent high watermarks across restarts, removed logs and damage. */
 @Tag("core")
 class RecentHighWatermarksTest {
     private static final Path ROOT = Path.of("/data");

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** R7.88: a crash at each step while two logs exchange their names, and a third takes its hidden one. */
+/**
+ * Renamed logs keep their records and offsets through a crash at any step (R7.88). Two logs exchange their names, and a
+ * third takes the hidden name of a deleted topic.
+ */
 @Tag("core")
 class RenameCrashTest {
     private static final Path ROOT = Path.of("/data");

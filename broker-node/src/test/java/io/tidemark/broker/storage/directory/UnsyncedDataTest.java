@@ -32,7 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** B1: a start knows whether the unsynced data of the last run is still there, although the machine has kept running. */
+/**
+ * A start knows whether the unsynced data of the last run is still there, although the machine has kept running (B1).
+ */
 @Tag("core")
 class UnsyncedDataTest {
     private static final Path ROOT = Path.of("/data");
@@ -133,7 +135,7 @@ class UnsyncedDataTest {
         assertThat(open(BOOT).nothingLost(false)).isFalse();
     }
 
-    /** B16: a loss of power during a sync takes nothing that was acknowledged as synced. */
+    /** A loss of power during a sync takes nothing that was acknowledged as synced (B16). */
     @Test
     void notesOfAnotherBootLeaveTheEvidenceAlone() throws IOException {
         killDuringSync();

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Checks the value by which a broker detects a reboot or a remount, either of which can lose unsynced data. */
 @Tag("core")
 class BootEvidenceTest {
     private static final List<String> MOUNTS = List.of(

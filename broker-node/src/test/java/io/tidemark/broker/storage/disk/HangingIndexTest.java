@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Checks that the RocksDB index on a hanging disk does not block the indexes of other disks. */
 @Tag("cluster")
 class HangingIndexTest {
     private static final PartitionId LOG = new PartitionId(new TopicId(1, 1), 0);

@@ -12,6 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks that {@link DiskGuard} detects a call that hangs, and admits no call to a disk that has failed. */
 @Tag("core")
 class DiskGuardTest {
     private static final Path ROOT = Path.of("/data");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** G3.11: scripts/log.sh compares compacted replicas by what a reader gets. */
+/** {@code scripts/log.sh} compares compacted replicas by what a reader gets (G3.11). */
 @Tag("core")
 class CompactedReplicasTest {
     @TempDir

@@ -24,13 +24,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Removes tombstones and markers from one log (G1.11, G1.13, G1.30 to G1.32). */
+/**
+ * Removes tombstones and markers from one log (G1.11, G1.13, G1.30 to G1.32). The horizon is Kafka's delete horizon,
+ * and a round is one pass of the cleaner. Below its settled offset, a log has at most one record of each key.
+ */
 @Tag("core")
 class PurgeTest {
     private static final long DAY_MS = 86_400_000;
     private static final long ALL = Long.MAX_VALUE;
 
-    /** G1.11: Kafka's classes read the horizon, and the records as they were. */
+    /** Kafka's classes read the horizon, and the records as they were (G1.11). */
     @ParameterizedTest
     @EnumSource(CompressionType.class)
     void tombstoneGetsAHorizonAndKeepsItsTimestamp(CompressionType codec) throws IOException {
@@ -47,7 +50,7 @@ class PurgeTest {
         assertThat(log.log().offsetForTimestamp(1, 3)).contains(new TimestampLookup.Found(1, 1, 0));
     }
 
-    /** G1.32. */
+    /** A tombstone is removed only below the offset up to which the replicas are settled, the bound (G1.32). */
     @Test
     void tombstoneWaitsForItsHorizonAndForTheBound() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("a=1 b=1; seal; a; b; c=1; seal");
@@ -61,7 +64,7 @@ class PurgeTest {
         assertThat(log.batches()).allMatch(batch -> batch.deleteHorizonMs().isEmpty());
     }
 
-    /** G1.32: Kafka's group coordinator cannot load a log with only some of the tombstones that delete a group. */
+    /** Kafka's group coordinator cannot load a log with only some of the tombstones that delete a group (G1.32). */
     @Test
     void tombstonesOfOneBatchGoTogether() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("a b; seal");
@@ -180,7 +183,7 @@ class PurgeTest {
         assertThat(rig.committed()).contains("3:y=1").noneMatch(record -> record.contains("x"));
     }
 
-    /** G1.11: a consumer has just read the value from a replica that was away. */
+    /** A consumer has just read the value from a replica that was away (G1.11). */
     @Test
     void copiedTombstoneOutlivesTheValuesOfItsNewLogByTheRetention() throws IOException {
         TransactionalLog leader = new TransactionalLog(1).write("a=1; seal; a; x=1; seal");
@@ -212,7 +215,7 @@ class PurgeTest {
         assertThat(rig.committed()).containsExactly("3:a=9");
     }
 
-    /** G1.10: the batch may have the value of any tombstone. */
+    /** The batch may have the value of any tombstone (G1.10). */
     @Test
     void batchThatIsTooLargeToUnpackKeepsTheLogFromBeingSettled() throws IOException {
         TransactionalLog rig = new TransactionalLog(1);
@@ -228,7 +231,7 @@ class PurgeTest {
         assertThat(backlog.due()).isFalse();
     }
 
-    /** G3.5. */
+    /** A repair can bring replaced values back, so the log must be settled again (G3.5). */
     @Test
     void repairFromALessCompactedReplicaLowersTheSettledOffset() throws IOException {
         String steps = "a=1 x=1; 1:b=1; seal; a; 1:abort; seal";
@@ -247,7 +250,7 @@ class PurgeTest {
         assertThat(rig.keyed().settle(ALL, DAY_MS).records()).contains("3:a").doesNotContain("0:a=1");
     }
 
-    /** G3.5. */
+    /** A repair must not bring a deleted key back (G3.5). */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void repairBringsNoValueWhoseTombstoneIsGone(boolean damagedFile) throws IOException {
@@ -274,7 +277,7 @@ class PurgeTest {
         assertThat(rig.committed()).containsExactly("1:x=1");
     }
 
-    /** G1.34. */
+    /** A truncation lowers the settled and the purged offset (G1.34). */
     @Test
     void logThatStartsOverIsNotSettled() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("a=1; a; seal");
@@ -286,7 +289,7 @@ class PurgeTest {
         assertThat(rig.log.cleaned().settlement()).isEqualTo(Settlement.NONE);
     }
 
-    /** G1.34: the copy ends before the record for which a round would remove the old value. */
+    /** The copy ends before the record for which a round would remove the old value (G1.34). */
     @Test
     void electedIncompleteCopyOfARepairedLogKeepsAKeyDeleted() throws IOException {
         TransactionalLog leader = withSettledValueAndTombstone();
@@ -300,7 +303,7 @@ class PurgeTest {
         assertThat(copy.committed()).isEmpty();
     }
 
-    /** G1.30. */
+    /** A log keeps at most one record of each key below its settled offset (G1.30). */
     @Test
     void laterRecordRemovesAValueThatHasOutlivedItsTombstone() throws IOException {
         TransactionalLog rig = withSettledValueAndTombstone();
@@ -344,7 +347,7 @@ class PurgeTest {
         assertThat(rig.keyed().settle(ALL, 2 * DAY_MS).records()).isEmpty();
     }
 
-    /** G1.3: one tombstone among many records waits for twice its time, many wait for their horizon. */
+    /** One tombstone among many records waits for twice its time, many wait for their horizon (G1.3). */
     @Test
     void roundIsDueWhenItRemovesEnoughOrTombstonesAreOld() throws IOException {
         TransactionalLog few = new TransactionalLog(1).write("a=" + "x".repeat(5_000) + "; b; seal");
@@ -361,7 +364,7 @@ class PurgeTest {
         }
     }
 
-    /** G1.3: they do not wait for the marker, which their producer needs. */
+    /** The aborted batches do not wait for the marker, which their producer needs (G1.3). */
     @Test
     void batchesOfALastAbortedTransactionMakeARoundDue() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("1:a=1; ".repeat(50) + "1:abort; seal");
@@ -373,7 +376,7 @@ class PurgeTest {
         assertThat(due(rig, ALL, 2 * DAY_MS - 1)).isFalse();
     }
 
-    /** G1.3, G1.14. */
+    /** A producer's last batches stay only until it expires, which makes a round due (G1.3, G1.14). */
     @ParameterizedTest
     @ValueSource(strings = {"commit", "abort"})
     void logWithoutNewRecordsLosesTheLastMarkerOfAnExpiredProducer(String outcome) throws IOException {
@@ -390,7 +393,7 @@ class PurgeTest {
         assertThat(due(rig, ALL, 9 * expiredMs)).isFalse();
     }
 
-    /** G1.3. */
+    /** The dirty ratio does not keep an idle log from being compacted (G1.3). */
     @Test
     void logWithoutNewRecordsIsDueBelowItsDirtyRatio() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("a=" + "x".repeat(5_000) + "; seal");
@@ -403,7 +406,7 @@ class PurgeTest {
         assertThat(due(rig, ALL, 2 * DAY_MS + 1_002)).isTrue();
     }
 
-    /** G1.3: the last round has not counted the tombstones of the damaged segment. */
+    /** The last round has not counted the tombstones of the damaged segment (G1.3). */
     @Test
     void roundIsDueAfterARepairWithoutAnotherReplica() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("x=1; a; seal");
@@ -418,7 +421,7 @@ class PurgeTest {
         assertThat(rig.keyed().settle(ALL, 9 * DAY_MS).records()).isEmpty();
     }
 
-    /** G1.24. */
+    /** A follower whose log ends inside a batch appends the rest as a batch of its own (G1.24). */
     @Test
     void partOfABatchKeepsItsHorizon() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("a=1 b c; seal");

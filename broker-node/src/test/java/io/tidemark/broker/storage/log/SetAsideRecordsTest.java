@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** B27, on a log of three segments with two batches of five records each. */
+/**
+ * A follower saves records that may have been committed to separate files before it truncates them (B27). The log has
+ * three segments with two batches of five records each.
+ */
 @Tag("core")
 class SetAsideRecordsTest {
     private static final LogName NAME = new LogName("t".repeat(249), 999_999_999);

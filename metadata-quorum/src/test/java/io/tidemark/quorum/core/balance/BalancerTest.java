@@ -24,7 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each step and each limit of R7.87 and R7.110 to R7.113, on a small cluster. */
+/**
+ * Checks on a small cluster which replicas the balancer moves and within which limits (R7.110 to R7.113), and when it
+ * purges deleted topics (R7.87). A seat is a place in the ISR or ELR.
+ */
 @Tag("core")
 class BalancerTest {
     private static final long GIB = LoadedCluster.GIB;
@@ -85,7 +88,7 @@ class BalancerTest {
         assertThat(c.replicas().get(3)).isGreaterThan(45);
     }
 
-    /** D8 */
+    /** The replicas of a lost disk are rebuilt where there is room (D8). */
     @ParameterizedTest
     @CsvSource({"OFFLINE, 20", "GIVEN_UP, 10"})
     void replicasOfADiskThatWasGivenUpAreRebuiltAsFarAsThereIsRoom(DiskState.Status status, int left) {

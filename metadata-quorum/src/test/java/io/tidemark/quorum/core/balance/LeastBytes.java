@@ -4,7 +4,10 @@ import java.util.DoubleSummaryStatistics;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** The fewest bytes that must enter brokers to reach a gap between their disks, if replicas could be split. */
+/**
+ * Computes a lower bound against which tests judge the balancer: the fewest bytes that must be copied to narrow the gap
+ * in disk usage to a given size, if replicas could be split.
+ */
 final class LeastBytes {
     private LeastBytes() {}
 

@@ -5,7 +5,7 @@ import io.tidemark.node.ProcessStart;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Prints how long a pass takes that fills a new broker or empties an old one. */
+/** A benchmark that prints how long the balancer takes to plan the filling or the emptying of a broker. */
 public final class PassBench {
     private PassBench() {}
 

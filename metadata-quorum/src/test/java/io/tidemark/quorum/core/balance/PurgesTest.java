@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Early purges on a broker with the disks 1a and 1b of 100 GiB each (R7.87). */
+/** A full disk has deleted topics purged before their time (R7.87). The disks 1a and 1b hold 100 GiB each. */
 @Tag("core")
 class PurgesTest {
     private final LoadedCluster c = new LoadedCluster(1);

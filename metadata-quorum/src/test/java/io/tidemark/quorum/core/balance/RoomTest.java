@@ -17,7 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** D4, D13: the controller counts the disks of a broker one by one. Broker 1 has one large disk, and broker 2 has 2a and 2b. */
+/**
+ * The controller judges free space for each disk of a broker, not for their sum (D4, D13). Broker 1 has one large disk,
+ * and broker 2 has 2a and 2b.
+ */
 @Tag("core")
 class RoomTest {
     private static final long MIB = 1 << 20;
