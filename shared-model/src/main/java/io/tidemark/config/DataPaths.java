@@ -35,7 +35,7 @@ final class DataPaths {
     /** Like {@link #controller}, and leaves all complaints to that. */
     static Path metadata(ConfigReader reader, List<Path> ofBroker) {
         String text = reader.peek("metadata.log.dir");
-        return text == null
+        return text.isEmpty()
                 ? ofBroker.get(0)
                 : ofBroker.stream()
                         .filter(one -> DiskConfig.names(text, one))

@@ -10,10 +10,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Reads text files as editors save them: in UTF-8 with or without a byte order mark, or in Latin-1. */
 public final class SavedText {
+    private static final Pattern LATER_ENTRY_AT_HOME = Pattern.compile(",\\s*(~/[^,]*)");
+
     private SavedText() {}
 
     /** Decodes each line by itself, because several editors may have written one file. Lines end with LF. */
@@ -68,10 +72,19 @@ public final class SavedText {
      * a folder named {@code ~} stays, because earlier releases have stored data there.
      */
     public static Map<String, String> withHome(Map<String, String> values) {
-        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
         Map<String, String> expanded = new TreeMap<>(values);
-        expanded.replaceAll((key, value) ->
-                value.startsWith("~/") && isPath(key) && !new File(value).exists() ? home + value.substring(1) : value);
+        expanded.replaceAll((key, value) -> isPath(key) ? withHome(value) : value);
+        expanded.replaceAll((key, value) -> key.endsWith(".dirs")
+                ? LATER_ENTRY_AT_HOME
+                        .matcher(value)
+                        .replaceAll(entry -> Matcher.quoteReplacement(
+                                "," + withHome(entry.group(1).strip())))
+                : value);
         return expanded;
+    }
+
+    private static String withHome(String path) {
+        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+        return path.startsWith("~/") && !new File(path).exists() ? home + path.substring(1) : path;
     }
 }

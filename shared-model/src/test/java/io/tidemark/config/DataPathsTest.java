@@ -1,0 +1,32 @@
+package io.tidemark.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks which directories a node takes from a list of several. */
+@Tag("core")
+class DataPathsTest {
+    /** The broker must not unlock the directory of a controller in its process when that disk fails. */
+    @ParameterizedTest
+    @CsvSource({"log.dir, /unused, /a", "metadata.log.dir, /a, /a", "metadata.log.dir, /b/, /b"})
+    void brokerKnowsTheDirectoryOfItsController(String key, String value, String expected) {
+        ConfigReader reader = new ConfigReader("test", Map.of("log.dirs", "/a,/b", key, value));
+
+        assertThat(DataPaths.controller(reader)).hasToString(expected);
+        assertThat(DiskConfig.read(reader).metadata()).hasToString(expected);
+    }
+
+    @Test
+    void everyEntryOfAListMayBeginWithTheHomeDirectory() {
+        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+
+        assertThat(SavedText.withHome(Map.of("log.dirs", "~/a,/b/~/c, ~/d,~/e", "ssl.keystore.location", "/a,~/b")))
+                .containsEntry("log.dirs", home + "/a,/b/~/c," + home + "/d," + home + "/e")
+                .containsEntry("ssl.keystore.location", "/a,~/b");
+    }
+}
