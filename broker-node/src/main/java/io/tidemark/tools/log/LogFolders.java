@@ -8,6 +8,7 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ import java.util.function.Predicate;
 final class LogFolders {
     /** A look is one listing of all data directories. */
     private static final int LOOKS_PER_SECOND = 20;
+
     private static final int MOST_LOOKS = 5 * LOOKS_PER_SECOND;
 
     /** @param broker "broker 3" if the data directory says so, otherwise its path */
@@ -71,7 +73,7 @@ final class LogFolders {
     Optional<Path> follow(Replica replica) {
         for (int tries = 0; tries < MOST_LOOKS && latest.containsKey(replica); tries++) {
             Optional<Path> folder =
-                    latest.get(replica).stream().filter(disk::exists).findFirst();
+                    latest.get(replica).stream().filter(Files::exists).findFirst();
             if (folder.isPresent()) {
                 return folder;
             }

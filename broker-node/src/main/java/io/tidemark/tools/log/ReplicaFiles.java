@@ -4,6 +4,7 @@ import io.tidemark.broker.storage.directory.StoredOffsets;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.PartitionFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -46,7 +47,7 @@ final class ReplicaFiles {
     }
 
     boolean isInPlace() {
-        return disk.exists(directory);
+        return Files.exists(directory);
     }
 
     /** Follows the log if it has moved. Returns false if it is nowhere. */

@@ -45,7 +45,7 @@ public record BrokenMoves(List<SpareFolder> elsewhere, boolean alone) {
         return false;
     }
 
-    private static LogName freeName(Disk disk, Path root, SpareFolder future) {
+    private static LogName freeName(Disk disk, Path root, SpareFolder future) throws IOException {
         LogName name = new LogName(future.topic(), future.id().partition());
         return future.topic().isEmpty() || disk.exists(LogFileNames.directory(root, name))
                 ? new Claim(name, future.id()).hiddenName()

@@ -22,7 +22,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +58,7 @@ public final class DataDirectory implements AutoCloseable {
     private final Map<LogName, LogMount> movable = new ConcurrentHashMap<>();
     /** True from {@link #startLoading} on. */
     private boolean loading;
+
     private volatile boolean closed;
 
     private DataDirectory(Disk disk, Path root, OffsetIndex index, Boot boot, String runId) throws IOException {
@@ -312,17 +312,13 @@ public final class DataDirectory implements AutoCloseable {
         long mark = Math.max(
                 recent.of(found.id()).offset(),
                 checkpoints.known(found.name(), false, false, true, false).highWatermark());
-        SpareFolder old = IntStream.iterate(1, n -> n + 1)
-                .mapToObj(n -> SpareFolder.named(
-                        SpareFolder.Kind.OLD,
-                        root,
-                        found.name(),
-                        found.id(),
-                        "" + n,
-                        SpareFolder.Committed.of(log, mark)))
-                .filter(one -> !disk.exists(one.path()))
-                .findFirst()
-                .orElseThrow();
+        SpareFolder.Committed committed = SpareFolder.Committed.of(log, mark);
+        SpareFolder old;
+        int number = 0;
+        do {
+            number++;
+            old = SpareFolder.named(SpareFolder.Kind.OLD, root, found.name(), found.id(), "" + number, committed);
+        } while (disk.exists(old.path()));
         disk.rename(found.directory(), old.path());
         forget(found.name(), found.id());
         return old;

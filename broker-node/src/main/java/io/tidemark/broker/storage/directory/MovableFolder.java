@@ -23,6 +23,7 @@ final class MovableFolder implements Disk {
     private final Path first;
     /** A rename holds the write lock, and every call with a path the read lock. */
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
+
     private Path present;
     private volatile LogName name;
 
@@ -107,7 +108,7 @@ final class MovableFolder implements Disk {
     }
 
     @Override
-    public boolean exists(Path path) {
+    public boolean exists(Path path) throws IOException {
         return get(() -> disk.exists(now(path)));
     }
 

@@ -27,7 +27,8 @@ public interface Disk {
     /** Opens a new, empty file for reading and writing. Replaces the file if there is one. */
     File create(Path path) throws IOException;
 
-    boolean exists(Path path);
+    /** False only if the file is known to be missing; throws if the disk cannot tell. */
+    boolean exists(Path path) throws IOException;
 
     /** Bytes of the file; throws NoSuchFileException if there is none. */
     long size(Path path) throws IOException;

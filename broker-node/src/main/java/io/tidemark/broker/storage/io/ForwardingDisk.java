@@ -75,7 +75,7 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
-    public boolean exists(Path path) {
+    public boolean exists(Path path) throws IOException {
         return disk.exists(path);
     }
 

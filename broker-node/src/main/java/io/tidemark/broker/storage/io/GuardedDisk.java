@@ -47,6 +47,11 @@ public final class GuardedDisk extends ForwardingDisk {
     }
 
     @Override
+    public boolean exists(Path path) throws IOException {
+        return guard.get(() -> super.exists(path));
+    }
+
+    @Override
     public long size(Path path) throws IOException {
         return guard.get(() -> super.size(path));
     }

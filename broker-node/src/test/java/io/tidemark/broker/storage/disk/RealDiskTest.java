@@ -22,6 +22,16 @@ class RealDiskTest {
 
     private final RealDisk disk = new RealDisk();
 
+    /** A file that passes for missing would be created anew, or a log would open without its checkpoints. */
+    @Test
+    void fileThatCannotBeLookedUpDoesNotCountAsMissing() throws IOException {
+        Path loop = Files.createSymbolicLink(root.resolve("loop"), root.resolve("loop"));
+
+        assertThatThrownBy(() -> disk.exists(loop.resolve("checkpoint"))).isInstanceOf(IOException.class);
+        assertThat(disk.exists(root.resolve("gone/checkpoint"))).isFalse();
+        assertThat(disk.exists(root)).isTrue();
+    }
+
     @Test
     void gatheringWritesLandAtTheirPosition() throws IOException {
         ByteBuffer[] many = new ByteBuffer[3000];

@@ -44,6 +44,7 @@ class DiskGuardTest {
         assertThatThrownBy(() -> file.write(new ByteBuffer[] {ByteBuffer.allocate(1)}, 0))
                 .hasMessage("/data is offline");
         assertThatThrownBy(() -> disk.delete(ROOT.resolve("a"))).hasMessage("/data is offline");
+        assertThatThrownBy(() -> disk.exists(ROOT.resolve("a"))).hasMessage("/data is offline");
         assertThat(file.size()).isZero();
         assertThat(guard.isIdle()).isTrue();
     }
