@@ -128,12 +128,12 @@ final class Undo {
             if (!offset.changes(saved)) {
                 continue;
             }
-            if (saved != null) {
+            int added = saved == null ? 1 : 0;
+            int longer = Math.max(0, offset.textLength() - (saved == null ? 0 : saved.textLength()));
+            if (added + longer == 0 || (count + added <= MOST_OFFSETS && text + longer <= MOST_TEXT)) {
                 taken.add(offset);
-            } else if (count < MOST_OFFSETS && text + offset.textLength() <= MOST_TEXT) {
-                taken.add(offset);
-                count++;
-                text += offset.textLength();
+                count += added;
+                text += longer;
             } else {
                 beyond++;
             }
