@@ -22,6 +22,7 @@ final class Limits {
 
     /** The number of unread offsets at the last check. {@code movedNanos} is the time of its last change. */
     private long lastLeft = -1;
+
     private long movedNanos;
 
     /** @param until null to read for ever */

@@ -20,6 +20,7 @@ final class Lines {
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     /** The unread bytes of the buffer lie from here to {@code end}, which is -1 at the end of the stream. */
     private int start;
+
     private int end;
     private long number;
 

@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
 final class Produce extends ClientCommand {
     /** The assumed {@code max.message.bytes} if the topic's configuration cannot be read. */
     private static final int USUAL_LIMIT = 1 << 20;
+
     private static final int BUFFER_BYTES = 32 << 20;
     private static final int BATCH_BYTES = 64 << 10;
 

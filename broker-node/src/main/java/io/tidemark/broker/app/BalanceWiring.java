@@ -49,10 +49,12 @@ final class BalanceWiring implements Part {
     private Tally counted = new Tally();
     /** The circumstances of the last report; null before the first. */
     private Occasion occasion;
+
     private QuorumQuery.DiskLoad reportedDisk = new QuorumQuery.DiskLoad(0, 0, false);
     private long reportedMs = MonoClock.SYSTEM.now().ms();
     /** True if the balancer had a move in progress at any time since the last report. */
     private boolean moved;
+
     private CompletableFuture<?> report = CompletableFuture.completedFuture(null);
     /** The bytes per second that producers add to moving partitions, from the controller's last answer. */
     private volatile long movingWriteRate;

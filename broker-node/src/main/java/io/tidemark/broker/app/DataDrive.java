@@ -61,6 +61,7 @@ final class DataDrive implements Drive {
 
     /** The directory of the last opening that succeeded, even if it has failed since; null before the first. */
     private volatile LogDirectory directory;
+
     private volatile String problem = "it is not open yet";
     /** The steps on other threads, which end early if the disk hangs. */
     private final Set<CompletableFuture<Void>> steps = ConcurrentHashMap.newKeySet();
@@ -69,6 +70,7 @@ final class DataDrive implements Drive {
 
     /** True once the close of the failed {@link #open} has begun. Guarded by this. */
     private boolean closing;
+
     private volatile Runnable onFailure = () -> {};
     /** True if a directory that is opened again must get its {@link DiskReserve} file back. */
     private volatile boolean keepsReserve;

@@ -25,6 +25,7 @@ final class QuorumWiring implements Part {
     private static final long COMPARE_HISTORY_MS = 600_000;
     /** The most retries while a new cluster does not report its real metadata level yet. */
     private static final int LEVEL_LOOKS = 100;
+
     private static final long LEVEL_LOOK_MS = 100;
 
     /** The broker, as it takes part in its registration and receives the metadata. */

@@ -109,6 +109,7 @@ public final class DiskKeeper {
 
     /** The index of the last accepted report in the metadata log. No round begins on an older image. */
     private volatile long awaitedIndex;
+
     private volatile boolean stopped;
     /** True while a round runs. */
     private boolean busy;

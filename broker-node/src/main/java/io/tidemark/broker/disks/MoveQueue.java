@@ -170,7 +170,10 @@ final class MoveQueue {
 
     /** Takes the replica from {@code due} whose copy begins now, and drops the moves before it that lack room. */
     Optional<PartitionId> next(
-            Deque<PartitionId> due, Map<PartitionId, ReplicaOnDisk> seen, Map<String, LogDirectory> serving, long nowMs) {
+            Deque<PartitionId> due,
+            Map<PartitionId, ReplicaOnDisk> seen,
+            Map<String, LogDirectory> serving,
+            long nowMs) {
         for (PartitionId id = due.poll(); id != null; id = due.poll()) {
             LogDirectory target = serving.get(noted.get(id));
             if (!isOrdered(id) && target.isFreeFor(id)) {

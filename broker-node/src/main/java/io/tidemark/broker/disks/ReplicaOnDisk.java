@@ -25,7 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param movable false while it is damaged or out of service
  * @param inSync the offsets and leader epochs of its log if it is movable and in the ISR; else null
  */
-record ReplicaOnDisk(String directory, String target, boolean renaming, boolean movable, long bytes, SeatReport inSync) {
+record ReplicaOnDisk(
+        String directory, String target, boolean renaming, boolean movable, long bytes, SeatReport inSync) {
     static ReplicaOnDisk of(int broker, PartitionHost host) {
         LogMove move = host.move();
         Replica replica = host.replica();

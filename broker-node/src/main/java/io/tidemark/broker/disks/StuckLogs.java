@@ -31,7 +31,10 @@ final class StuckLogs {
      * @param balances false to move only the new replicas that have not begun, which nobody has placed by hand
      */
     static Map<PartitionId, String> moves(
-            Map<PartitionId, ReplicaOnDisk> seen, Map<String, LogDirectory> serving, Targets targets, boolean balances) {
+            Map<PartitionId, ReplicaOnDisk> seen,
+            Map<String, LogDirectory> serving,
+            Targets targets,
+            boolean balances) {
         Map<PartitionId, String> moves = new TreeMap<>();
         new TreeMap<>(seen).forEach((id, replica) -> {
             LogDirectory source = serving.get(replica.directory());

@@ -36,6 +36,7 @@ final class RelayedCall implements Call {
     private final AtomicBoolean answered = new AtomicBoolean();
     /** The thread that is in the handler; null once the handler has returned. */
     private volatile Thread worker;
+
     private Allowance allowance = Allowance.UNLIMITED;
     private Rights rights = Rights.NONE;
 

@@ -37,6 +37,7 @@ final class Responses implements LoopHost.Flushable {
     private int outstandingCalls;
     /** The size of the outstanding requests, and of the responses that they have so far. */
     private long outstandingBytes;
+
     private boolean unflushed;
 
     /** True if a file region is among the unflushed parts. */

@@ -63,6 +63,7 @@ public final class LogMove {
     private int stepBytes = STEP_BYTES;
     /** The bytes that were still to be copied after the previous step. */
     private long leftBytes = Long.MAX_VALUE;
+
     private boolean discarded;
 
     LogMove(OpenPartition partition, DamageWatch damage, LogDirectory target, Runnable ended) {

@@ -31,6 +31,7 @@ record HistoryApi(Past past) {
     private static final long OUTLINE_MS = 100;
     /** The tolerated clock skew: a time that lies at most this far ahead is taken as it is. */
     private static final long CLOCKS_APART_MS = 60_000;
+
     private static final int PARTS = 120;
     private static final long LATEST_MS = Long.MAX_VALUE / 2;
 

@@ -29,6 +29,7 @@ public final class ControllerWatch {
     private CompletableFuture<QuorumQuery.MembersAnswer> question;
     /** The result of that query, or null as its value once a page has waited long enough. */
     private CompletableFuture<QuorumQuery.MembersAnswer> answer;
+
     private MonoTime asked;
 
     public ControllerWatch(QuorumLink quorum) {

@@ -42,6 +42,7 @@ final class RecordStream implements Closeable {
     private final Filter filter;
     /** The bytes to search for, one in each character; null if there are none. */
     private final String needle;
+
     private final Budget budget;
     private final int keptOfValue;
     private int read;

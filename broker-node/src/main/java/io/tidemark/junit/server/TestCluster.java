@@ -46,6 +46,7 @@ final class TestCluster {
 
     /** True once a test has ended. Faults from the set-up of the class thus stay for its first test. */
     private boolean tested;
+
     private boolean closed;
 
     TestCluster(Layout layout, ExecutorService threads) {

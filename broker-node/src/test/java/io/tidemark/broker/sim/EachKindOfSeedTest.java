@@ -11,7 +11,16 @@ class EachKindOfSeedTest {
     private static final int SEEDS = 3;
 
     @ParameterizedTest
-    @ValueSource(longs = {Simulation.COMPACTED_FROM, Simulation.SLOW_FROM, Mix.FIRST_SEED, Mix.SETTLED_FROM, Mix.TENDED_FROM, Mix.DISKS_FROM, Mix.FILLING_FROM})
+    @ValueSource(
+            longs = {
+                Simulation.COMPACTED_FROM,
+                Simulation.SLOW_FROM,
+                Mix.FIRST_SEED,
+                Mix.SETTLED_FROM,
+                Mix.TENDED_FROM,
+                Mix.DISKS_FROM,
+                Mix.FILLING_FROM
+            })
     void clustersKeepTheirPromises(long first) {
         try (ErrorLog errors = new ErrorLog()) {
             for (long seed = first; seed < first + SEEDS; seed++) {

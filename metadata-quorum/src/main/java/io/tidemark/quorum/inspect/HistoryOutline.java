@@ -49,6 +49,7 @@ public final class HistoryOutline {
     private final Map<Integer, String> states = new HashMap<>();
     /** The number of partition changes in each interval of {@link #bucketMs}, by the interval's start. */
     private NavigableMap<Long, Long> changes = new TreeMap<>();
+
     private long bucketMs = 100;
     private long first = Long.MIN_VALUE;
     private long firstMs;

@@ -80,6 +80,7 @@ public final class HistoryWindow {
     private long begins;
     /** The stretch whose entries are decoded in {@link #steps}; null before the first. */
     private Stretch replayed;
+
     private List<Timeline.Step> steps = List.of();
 
     /** @param mostBytes of heap; one stretch is kept even if its image is larger */

@@ -1,8 +1,8 @@
 package io.tidemark.broker.api.share;
 
 import io.tidemark.broker.api.ClusterView;
-import io.tidemark.broker.coordinator.share.Queues;
 import io.tidemark.broker.coordinator.share.MemberSlot;
+import io.tidemark.broker.coordinator.share.Queues;
 import io.tidemark.broker.coordinator.share.ShareContext;
 import io.tidemark.broker.core.share.Demand;
 import io.tidemark.broker.net.Call;
@@ -60,6 +60,7 @@ final class ShareCall {
     private boolean looking;
     /** True inside the loop of {@link #advance}, which must not be entered again. */
     private boolean stepping;
+
     private boolean done;
 
     /** @param maxBytes the broker's {@code fetch.max.bytes} */

@@ -44,6 +44,7 @@ final class ShareRequest {
 
     /** The partitions that the client removes from its session. */
     final List<ShareName> forgotten = new ArrayList<>();
+
     private final boolean renews;
     /** The number of acknowledged ranges in all rows. */
     private int ranges;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.api.share;
 
-import io.tidemark.broker.coordinator.share.Queues;
 import io.tidemark.broker.coordinator.share.MemberSlot;
+import io.tidemark.broker.coordinator.share.Queues;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import java.util.Collection;

@@ -88,6 +88,7 @@ final class ControllerLine {
     private final class Connection implements Transport.Listener {
         /** The unanswered requests, by call id. */
         private final Map<Long, Pending> pending = new HashMap<>();
+
         private final Transport.Wire wire = transport.connect(controller, this);
         /** The time at which the first request after the last answer was sent; null if there is none. */
         private MonoTime silentSince;

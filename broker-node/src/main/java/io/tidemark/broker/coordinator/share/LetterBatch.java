@@ -42,6 +42,7 @@ final class LetterBatch {
     private long bytes = BatchHeader.SIZE;
     /** The position in {@link #runs} of the range that is being added. */
     private int index;
+
     private long next;
     private boolean full;
 

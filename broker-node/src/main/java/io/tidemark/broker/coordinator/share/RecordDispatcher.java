@@ -102,9 +102,11 @@ final class RecordDispatcher {
         private final long wanted;
         /** The records from this offset on are new, not redeliveries. */
         private final long newFrom = core.end();
+
         private final long begunMs = place.loop().now().ms();
 
-        private Deal(MemberSlot seat, MemberSlot.Order order, QueueSettings settings, Consumer<MemberSlot.Served> then) {
+        private Deal(
+                MemberSlot seat, MemberSlot.Order order, QueueSettings settings, Consumer<MemberSlot.Served> then) {
             this.seat = seat;
             this.order = order;
             this.then = then;

@@ -57,6 +57,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     private int stateEpoch;
     /** The token under which this host watches the partition for changes. */
     private long watch;
+
     private boolean loadWanted;
 
     /** True if the coordinator has no state. Fetches get Kafka's error then, and only they cause another load. */
@@ -77,6 +78,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     private long lastWriteMs = -1;
     /** True while a {@link #look} is scheduled for the end of the loop's turn. */
     private boolean lookAsked;
+
     private boolean ended;
 
     ShareHost(SharePlace place, ShareCounts counts, Runnable whenEnded) {

@@ -45,6 +45,7 @@ public final class HostedCoordinator<C> implements AutoCloseable {
     private final KafkaImage metadata;
     /** The last image that the coordinator has applied. */
     private volatile ClusterImage told = ClusterImage.EMPTY;
+
     private volatile Elections elections;
     private volatile C coordinator;
     private volatile boolean closed;

@@ -101,6 +101,7 @@ final class PlaybackLoader implements CoordinatorLoader<CoordinatorRecord> {
         private long startedMs;
         /** The last offset that was reported to the coordinator as committed. */
         private long finished;
+
         private long records;
         private long bytes;
 

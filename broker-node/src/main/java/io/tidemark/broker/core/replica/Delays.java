@@ -21,6 +21,7 @@ final class Delays {
     private final Peak peak;
     /** The sum of the delays that have ended, as of the time {@link #summedMs}. */
     private long sumMs;
+
     private long summedMs;
 
     Delays(SlowLimits limits) {

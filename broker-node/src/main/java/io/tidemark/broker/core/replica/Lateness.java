@@ -19,6 +19,7 @@ final class Lateness {
     private long reached;
     /** The total length of the late samples in a row; {@link #row} is their number. */
     private long rowMs;
+
     private int row;
     private long longestMs;
 

@@ -13,6 +13,7 @@ public final class Attempts {
     private boolean underWay;
     /** The current backoff; 0 after a success. */
     private long waitMs;
+
     private long notBeforeMs = Long.MIN_VALUE;
 
     public Attempts(long longestWaitMs) {

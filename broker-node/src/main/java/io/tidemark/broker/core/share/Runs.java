@@ -20,6 +20,7 @@ final class Runs {
     private final Map<String, Long> heldByMember = new HashMap<>();
     /** The number of records in each state, by its ordinal. */
     private final long[] records = new long[RecordState.values().length];
+
     private long start;
     private long end;
 

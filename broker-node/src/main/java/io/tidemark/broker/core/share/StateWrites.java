@@ -22,9 +22,11 @@ final class StateWrites {
     private long changes;
     /** The number of the last change in the latest write, whose start offset is {@link #sentStart}. */
     private long sent;
+
     private long sentStart;
     /** All changes up to this number are stored. */
     private long confirmed;
+
     private long confirmedStart;
 
     StateWrites(long storedStart) {

@@ -32,6 +32,7 @@ public final class TrafficMeter {
     private final Charts charts;
     /** The byte counters at the last sample, by topic. */
     private Map<String, Traffic> counted = Map.of();
+
     private long countedNanos = System.nanoTime();
     private volatile Map<String, Traffic> rates = Map.of();
 

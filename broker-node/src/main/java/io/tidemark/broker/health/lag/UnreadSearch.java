@@ -37,6 +37,7 @@ final class UnreadSearch implements ReadSink {
     private long stamp;
     /** The offset that the search has reached. */
     private long offset;
+
     private int reads;
 
     /** @param then is called once, on the loop; with null if the partition cannot be read here */

@@ -36,7 +36,8 @@ public final class Cleaner {
     private static final int ROUNDS_PER_OLDEST = 4;
 
     private static final Comparator<Offer> BY_URGENCY = Comparator.comparing(Offer::backlog, Backlog.BY_URGENCY);
-    private static final Comparator<Offer> BY_WAIT = Comparator.comparingLong(Offer::dueSince).reversed().thenComparing(BY_URGENCY);
+    private static final Comparator<Offer> BY_WAIT =
+            Comparator.comparingLong(Offer::dueSince).reversed().thenComparing(BY_URGENCY);
 
     /** The thread, the clocks and the limits of a cleaner. */
     public interface Host {

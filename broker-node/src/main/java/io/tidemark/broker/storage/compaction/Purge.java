@@ -44,6 +44,7 @@ final class Purge {
     private final NavigableMap<Long, Group> leftInSegment = new TreeMap<>();
     /** The base offset of the current segment; -1 if there is none. */
     private long segment = -1;
+
     private long purgedTo;
 
     /** Makes a round due for the markers that producers need, if nothing else does. */

@@ -32,6 +32,7 @@ final class Sieve {
 
     /** Null until {@link #marked}. */
     private NeededBatches needed;
+
     private AbortedBatches aborted;
     private long survivingBytes;
     private int keylessInBatch;

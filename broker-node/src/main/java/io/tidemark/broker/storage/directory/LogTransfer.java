@@ -37,9 +37,11 @@ public final class LogTransfer {
 
     /** Null until the first {@link #complete}, which fixes these offsets. */
     private Expected expected;
+
     private SpareFolder.Committed committed;
     /** The renamed original; null until {@link #leave} has succeeded. */
     private SpareFolder moved;
+
     private LogMount mount;
     /** True once the copy has the partition's usual folder name. */
     private boolean plain;

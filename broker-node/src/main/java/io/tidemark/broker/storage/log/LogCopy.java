@@ -52,6 +52,7 @@ public final class LogCopy {
     private int syncedTo;
     /** True if the folder of the copy needs a sync. */
     private boolean namesChanged;
+
     private volatile long offset;
     private volatile long bytes;
 

@@ -1,22 +1,19 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.broker.storage.log.RoundResult;
-import io.tidemark.broker.storage.log.NewSegment;
-import io.tidemark.broker.storage.compaction.CompactionStatus;
-import io.tidemark.broker.storage.log.LogName;
-import io.tidemark.broker.storage.compaction.Cleanable;
-import io.tidemark.broker.storage.log.SealedLog;
-import java.util.function.Consumer;
-import java.util.ArrayList;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.ReadSink;
+import io.tidemark.broker.storage.compaction.Cleanable;
 import io.tidemark.broker.storage.compaction.Cleaner;
+import io.tidemark.broker.storage.compaction.CompactionStatus;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.log.CleanedLog;
 import io.tidemark.broker.storage.log.FileSlice;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.NewSegment;
+import io.tidemark.broker.storage.log.RoundResult;
+import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
@@ -25,8 +22,11 @@ import io.tidemark.model.metadata.TopicState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -59,7 +59,14 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
     @Test
     void dirtierLogsThatAreAlwaysDueStarveNoOther() {
         topic = configured(
-                "cleanup.policy", "compact", "internal.segment.bytes", "1", "min.cleanable.dirty.ratio", "0.4", "flush.messages", "1");
+                "cleanup.policy",
+                "compact",
+                "internal.segment.bytes",
+                "1",
+                "min.cleanable.dirty.ratio",
+                "0.4",
+                "flush.messages",
+                "1");
         write("a", "b", "c");
         SealedLog allDirty = host().log().sealed(3);
         assertThat(compactedAt(WRITTEN_MS)).isEqualTo(2);
@@ -69,7 +76,9 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
 
         assertThat(compactedAt(WRITTEN_MS)).isEqualTo(4);
         assertThat(compactedTo).hasSize(BusyLog.ROUNDS).startsWith(2L);
-        assertThat(compactedTo.indexOf(4L)).as("rounds of dirtier logs before it").isBetween(1, 3);
+        assertThat(compactedTo.indexOf(4L))
+                .as("rounds of dirtier logs before it")
+                .isBetween(1, 3);
     }
 
     /** Offers another dirty log whenever its round ends, and notes how far the real partition is compacted by then. */

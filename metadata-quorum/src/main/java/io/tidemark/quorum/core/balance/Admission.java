@@ -17,6 +17,7 @@ final class Admission {
 
     /** The number of moves that occupy each broker, by its id; {@link #bytes} has the size of their partitions. */
     private final Map<Integer, Integer> moves = new HashMap<>();
+
     private final Map<Integer, Long> bytes = new HashMap<>();
 
     /** A move that waits for a broker copies nothing, and must not hold up a repair. */

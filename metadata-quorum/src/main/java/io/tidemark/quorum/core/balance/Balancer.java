@@ -36,6 +36,7 @@ public final class Balancer {
     private Timers timers;
     /** The image of the last pass, which ran at {@link #passMs}. */
     private ClusterImage seen = ClusterImage.EMPTY;
+
     private long passMs;
     /** True if the next pass should follow soon: moves run, topics were purged, or a missing report has come. */
     private boolean busy;

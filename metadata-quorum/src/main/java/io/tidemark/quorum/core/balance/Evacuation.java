@@ -60,7 +60,9 @@ final class Evacuation {
         }
         replicas.sort(Comparator.comparing(
                 Replica::part,
-                Comparator.<PlannedPartition>comparingInt(part -> part.state.isr().size()).thenComparing(LARGEST)));
+                Comparator.<PlannedPartition>comparingInt(
+                                part -> part.state.isr().size())
+                        .thenComparing(LARGEST)));
         Set<String> told = new HashSet<>();
         for (Replica replica : replicas) {
             PlannedPartition part = replica.part();

@@ -80,7 +80,9 @@ record Forecast(Layout layout, BalanceSettings settings) {
                                 .sum();
                     case DISK ->
                         Math.max(
-                                0, last.from().used - Evacuation.ROOMY * last.from().capacity());
+                                0,
+                                last.from().used
+                                        - Evacuation.ROOMY * last.from().capacity());
                     case RACKS, EVEN ->
                         layout.planned.stream()
                                 .map(Move::to)

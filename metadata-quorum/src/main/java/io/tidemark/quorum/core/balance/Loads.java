@@ -49,12 +49,14 @@ final class Loads {
         private long atMs;
         /** The moving average of the bytes written per second; {@link #served} also counts those read. */
         private double written;
+
         private double served;
     }
 
     private final Map<Integer, OfBroker> brokers = new HashMap<>();
     /** The rows so far of reports that come in several parts, by broker. */
     private final Map<Integer, List<ReplicaLoad>> unfinished = new HashMap<>();
+
     private final Map<PartitionId, OfPartition> partitions = new HashMap<>();
     private final long sinceMs;
 

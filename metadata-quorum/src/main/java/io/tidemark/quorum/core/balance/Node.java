@@ -16,6 +16,7 @@ final class Node {
 
     /** True if the broker is registered and active. */
     final boolean present;
+
     final boolean retiring;
     /** Null if it has not reported. */
     final Loads.OfBroker report;
@@ -58,7 +59,8 @@ final class Node {
     boolean hasRoom(PlannedPartition part, double limit) {
         return room.takes(part, limit)
                 && (capacity() <= 0
-                        || limit >= Evacuation.BRIM && report.disk().directories().size() > 1
+                        || limit >= Evacuation.BRIM
+                                && report.disk().directories().size() > 1
                         || !report.disk().lacksReserve() && used + leaving + part.bytes < limit * capacity());
     }
 

@@ -39,6 +39,7 @@ final class Planner {
     private final long nowMs;
     /** False if the balancer only advises or is paused. */
     private final boolean acts;
+
     private final boolean knowsWriteRates;
     /** Sentences for operators about the moves that cannot be made, or not yet. */
     private final List<String> obstacles = new ArrayList<>();

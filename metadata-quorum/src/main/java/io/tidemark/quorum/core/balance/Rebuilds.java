@@ -43,7 +43,8 @@ final class Rebuilds {
                         && isGivenUp(broker.offlineDisk(part.state.id()))
                         && part.state.hasLeader()
                         && layout.nodes.get(part.state.leader()).report != null)
-                .sorted(Comparator.<PlannedPartition>comparingInt(part -> part.state.isr().size())
+                .sorted(Comparator.<PlannedPartition>comparingInt(
+                                part -> part.state.isr().size())
                         .thenComparing(part -> part.state.id()))
                 .toList();
         Map<PartitionId, Site> sites = new TreeMap<>();

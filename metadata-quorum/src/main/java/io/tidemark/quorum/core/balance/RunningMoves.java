@@ -128,7 +128,8 @@ public final class RunningMoves {
     /** Without a report of the target, the bytes that it has copied would count twice. */
     private static boolean lacksRoom(Node to, PlannedPartition part) {
         return to.report != null
-                && (to.room.usedAround(part) > Evacuation.BRIM || to.room.waiting().containsKey(part));
+                && (to.room.usedAround(part) > Evacuation.BRIM
+                        || to.room.waiting().containsKey(part));
     }
 
     /** The copy is done. Returns the move that can end now: this one, or one that replaces a lost replica instead. */

@@ -20,6 +20,7 @@ final class Timers {
 
     /** The time at which this controller's balancer started. */
     final long beganMs;
+
     final Map<Integer, Long> absentSince = new HashMap<>();
     final Map<Integer, Long> returnedAt = new HashMap<>();
     /** The last broker epoch of each broker. A new one shows a restart that fell between two passes. */
