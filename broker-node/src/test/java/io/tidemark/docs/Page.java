@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.node.Code;
+import org.commonmark.node.FencedCodeBlock;
 import org.commonmark.node.Heading;
 import org.commonmark.node.Image;
 import org.commonmark.node.IndentedCodeBlock;
@@ -20,6 +21,11 @@ import org.commonmark.parser.Parser;
 public record Page(Path file, Node document) {
     private static final Parser PARSER =
             Parser.builder().extensions(List.of(TablesExtension.create())).build();
+
+    private static final String PROMPT = "$ ";
+
+    /** A command that a page shows after a prompt, with the output that it shows below. */
+    public record Example(String command, String output) {}
 
     public static Page read(Path file) {
         return new Page(file, PARSER.parse(Tree.read(file)));
@@ -73,6 +79,50 @@ public record Page(Path file, Node document) {
             }
         }
         return commands;
+    }
+
+    /** Returns the commands and outputs of all code blocks that begin with a prompt. */
+    public List<Example> examples() {
+        List<Example> examples = new ArrayList<>();
+        for (String block : blocks()) {
+            if (block.startsWith(PROMPT)) {
+                for (String example : block.substring(PROMPT.length()).split("(?m)^\\$ ", -1)) {
+                    String[] parts = example.split("\n", 2);
+                    examples.add(new Example(parts[0], parts[1]));
+                }
+            }
+        }
+        return examples;
+    }
+
+    /** Returns all inline code and all lines of code blocks, except for the output of {@link #examples}. */
+    List<String> code() {
+        List<String> code = new ArrayList<>();
+        for (Node node : below(document)) {
+            if (node instanceof Code inline) {
+                code.add(inline.getLiteral());
+            }
+        }
+        blocks().stream()
+                .filter(block -> !block.startsWith(PROMPT))
+                .flatMap(String::lines)
+                .forEach(code::add);
+        examples().forEach(example -> code.add(example.command()));
+        return code;
+    }
+
+    /** Returns the text of each code block. A line that ends in a backslash is joined to the next. */
+    private List<String> blocks() {
+        List<String> blocks = new ArrayList<>();
+        for (Node node : below(document)) {
+            if (node instanceof IndentedCodeBlock block) {
+                blocks.add(block.getLiteral());
+            } else if (node instanceof FencedCodeBlock block) {
+                blocks.add(block.getLiteral());
+            }
+        }
+        blocks.replaceAll(block -> block.replaceAll("\\\\\n *", ""));
+        return blocks;
     }
 
     private static String text(Node parent) {

@@ -30,27 +30,18 @@ class ReferencePagesTest {
     private static final List<String> SCRIPTS =
             List.of("quickstart.sh", "tidemark.sh", "kafka.sh", "metadata-log.sh", "log.sh", "drill.sh", "dist.sh");
 
-    private static final Map<String, Supplier<String>> PARTS = Map.of(
-            "commands",
-            () -> SCRIPTS.stream().map(ScriptHelp::section).collect(joining("\n")),
-            "cluster-commands",
-            () -> ScriptHelp.section("cluster.sh"),
-            "node-keys",
-            KeyTables::ofAllNodes,
-            "controller-keys",
-            KeyTables::ofControllers,
-            "broker-keys",
-            KeyTables::ofBrokers,
-            "group-keys",
-            () -> Table.code(GroupKeys.names()) + "\n",
-            "topic-keys",
-            KeyTables::ofTopics,
-            "idle-topic-keys",
-            KeyTables::ofTopicsWithoutEffect,
-            "idle-keys",
-            KeyTables::ofNodesWithoutEffect,
-            "drills",
-            ReferencePagesTest::drills);
+    private static final Map<String, Supplier<String>> PARTS = Map.ofEntries(
+            Map.entry("commands", () -> SCRIPTS.stream().map(ScriptHelp::section).collect(joining("\n"))),
+            Map.entry("cluster-commands", () -> ScriptHelp.section("cluster.sh")),
+            Map.entry("script-paths", ScriptHelp::paths),
+            Map.entry("node-keys", KeyTables::ofAllNodes),
+            Map.entry("controller-keys", KeyTables::ofControllers),
+            Map.entry("broker-keys", KeyTables::ofBrokers),
+            Map.entry("group-keys", () -> Table.code(GroupKeys.names()) + "\n"),
+            Map.entry("topic-keys", KeyTables::ofTopics),
+            Map.entry("idle-topic-keys", KeyTables::ofTopicsWithoutEffect),
+            Map.entry("idle-keys", KeyTables::ofNodesWithoutEffect),
+            Map.entry("drills", ReferencePagesTest::drills));
 
     static Stream<String> pages() {
         return REFERENCE.filesEndingIn(".md").stream()

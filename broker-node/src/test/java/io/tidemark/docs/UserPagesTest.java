@@ -81,7 +81,7 @@ class UserPagesTest {
                 .containsAll(AT_THE_ROOT.stream().map(TREE.root()::resolve).toList());
     }
 
-    /** QuickstartScriptTest runs the other commands of that section. */
+    /** TutorialTest and QuickstartScriptTest run the other commands of that section. */
     @Test
     void ciRunsTheTestCommandOfTheReadme() {
         List<String> commands = Page.read(README).commandsUnder("Install, run and test").stream()

@@ -122,10 +122,9 @@ class BackupRecipeTest {
         Matcher block = Pattern.compile("(?s)\n## " + heading + "\n.*?\n\n(    .*?)\n\n")
                 .matcher(Files.readString(TREE.resolve("docs/operating/backup.md")));
         assertThat(block.find()).as(heading).isTrue();
-        nameTheCluster("cluster.sh", cluster);
-        nameTheCluster("metadata-log.sh", cluster);
+        nameTheCluster(cluster);
         ProcessCluster.Run run = ProcessCluster.run(
-                List.of("bash", "-ec", "cd \"$0\"\n" + block.group(1), root.toString()),
+                List.of("bash", "-ec", "cd \"$0\"\nPATH=$PWD/scripts:$PATH\n" + block.group(1), root.toString()),
                 NodeClasses.environment(),
                 root,
                 900);
@@ -134,13 +133,13 @@ class BackupRecipeTest {
     }
 
     /** The page's commands use the default inventory, so a script of the same name passes this one. */
-    private void nameTheCluster(String script, ProcessCluster cluster) throws IOException {
-        Path file = Files.createDirectories(root.resolve("scripts")).resolve(script);
+    private void nameTheCluster(ProcessCluster cluster) throws IOException {
+        Path file = Files.createDirectories(root.resolve("scripts")).resolve("tidemark");
         Files.writeString(
                 file,
-                "#!/bin/sh\nexec '%s' --inventory '%s' --data '%s' \"$@\"\n"
+                "#!/bin/sh\ncommand=$1\nshift\nexec '%s' \"$command\" --inventory '%s' --data '%s' \"$@\"\n"
                         .formatted(
-                                TREE.resolve("scripts").resolve(script), cluster.inventory, root.resolve("cluster")));
+                                TREE.resolve("scripts/tidemark"), cluster.inventory, root.resolve("cluster")));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 }

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,45 +18,39 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a newcomer's first commands: those of the README's first screen, and two recipes of the manual. */
+/** Runs the README's quickstart, and the manual's recipes that add, retire and replace nodes. */
 @Tag("long")
 class QuickstartScriptTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = ScratchTree.ROOT;
+    private static final String QUICKSTART = "scripts/tidemark quickstart";
 
-    /** A source tree of its own, since the cluster lies in its default place; the default ports may be taken. */
     @TempDir
     private Path tree;
 
+    private ScratchTree shell;
+
     @BeforeEach
     void aSourceTree() throws IOException {
-        Path scripts = Files.createDirectory(tree.resolve("scripts"));
-        try (Stream<Path> files = Files.list(ROOT.resolve("scripts"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Files.copy(file, scripts.resolve(file.getFileName()));
-            }
-        }
-        Files.createSymbolicLink(scripts.resolve("kafka-tools"), ROOT.resolve("scripts/kafka-tools"));
-        Path config = Files.createDirectory(tree.resolve("config"));
-        Files.copy(ROOT.resolve("config/log4j2.xml"), config.resolve("log4j2.xml"));
-        Files.copy(ROOT.resolve("config/log4j2-tools.xml"), config.resolve("log4j2-tools.xml"));
-        Files.write(config.resolve("local-3x3.conf"), ProcessCluster.onFreePorts());
+        shell = new ScratchTree(tree);
+        shell.export("PATH", tree.resolve("scripts") + ":" + System.getenv("PATH"));
     }
 
     @AfterEach
     void stop() throws Exception {
-        run("! test -e data || scripts/cluster.sh down");
+        shell.stopCluster();
     }
 
     @Test
     void theNextCommandsWorkAsTheyAreShown() throws Exception {
-        List<String> readme = Page.read(ROOT.resolve("README.md")).commandsUnder("Install, run and test").stream()
-                .filter(command -> !command.startsWith("mvn "))
-                .toList();
-        demonstrate(readme.get(0) + " --keep");
+        assertThat(Page.read(ROOT.resolve("README.md")).commandsUnder("Install, run and test"))
+                .contains(QUICKSTART);
+        demonstrate(QUICKSTART + " --keep");
 
-        for (String command : readme.subList(1, readme.size() - 1)) {
-            assertThat(succeeds(command)).as(command).doesNotContain("stopped ");
-        }
+        succeeds("tidemark cluster format && tidemark cluster up");
+        succeeds("tidemark topic create t --partitions 6");
+        succeeds("echo hello | tidemark produce t");
+        assertThat(succeeds("tidemark consume t --from -10m --until end")).contains("hello");
+        succeeds("tidemark console");
         succeeds("scripts/tidemark topic grow t --partitions 12");
         paste("docs/operating/brokers.md", "## Add a broker", "## Retire a broker", "19095");
         succeeds("scripts/cluster.sh wait-healthy");
@@ -75,7 +68,7 @@ class QuickstartScriptTest {
         assertThat(succeeds("scripts/cluster.sh quorum members"))
                 .contains("\n104 ", "tolerates the loss of 1 more")
                 .doesNotContain("\n103 ");
-        assertThat(succeeds(readme.get(readme.size() - 1))).contains("stopped: ");
+        assertThat(succeeds("tidemark cluster down")).contains("stopped: ");
     }
 
     /** Runs the demonstration, and then the commands that it prints to use and to remove its cluster. */
@@ -91,7 +84,7 @@ class QuickstartScriptTest {
         for (String command : commands(parts[1])) {
             succeeds(command);
         }
-        assertThat(run(quickstart).output()).contains("already holds a cluster");
+        assertThat(shell.run(quickstart).output()).contains("already holds a cluster");
         for (String command : commands(parts[2])) {
             succeeds(command);
         }
@@ -124,13 +117,8 @@ class QuickstartScriptTest {
     }
 
     private String succeeds(String command) throws Exception {
-        Run run = run(command);
+        Run run = shell.run(command);
         assertThat(run.status()).as(command + ": " + run.output()).isZero();
         return run.output();
-    }
-
-    private Run run(String command) throws Exception {
-        return ProcessCluster.run(
-                List.of("bash", "-c", "cd '" + tree + "' && " + command), NodeClasses.environment(), tree, 240);
     }
 }
