@@ -187,4 +187,24 @@ class IgnoredSecurityTest {
                 .asString()
                 .startsWith(line.substring(0, line.indexOf('=')));
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            SASL_SSL       | listener.security.protocol.map=CONTROLLER:PLAINTEXT,OUTER:SSL
+            SASL_SSL       | listener.security.protocol.map=CONTROLLER:PLAINTEXT,OUTER:SASL_PLAINTEXT
+            SASL_SSL       | listener.security.protocol.map=CONTROLLER:PLAINTEXT,OUTER:PLAINTEXT,OTHER:SSL
+            PLAINTEXT,SAFE:SASL_SSL | listeners=SAFE://:9092 & listeners=OUTER://:9092
+            """)
+    void laterLineThatWeakensOneListenerIsRefused(String protocol, String lines) throws IOException {
+        assertThat(problems(protocol, lines)).anyMatch(problem -> problem.contains("a later line"));
+    }
+
+    /** A plug-in for ACLs gives a plain listener neither TLS, nor a login, nor a narrower address. */
+    @ParameterizedTest
+    @ValueSource(strings = {"bind.address=127.0.0.1", "enable.tls=true", "enable.sasl=true"})
+    void authorizerOfAnotherMakerExcusesNoOtherRequest(String line) throws IOException {
+        assertThat(problems("PLAINTEXT", line)).isNotEmpty();
+        assertThat(problems("PLAINTEXT", "authorizer.class.name=com.example.Acls & super.users=User:ANONYMOUS & " + line))
+                .anyMatch(problem -> problem.startsWith(line.substring(0, line.indexOf('='))));
+    }
 }
