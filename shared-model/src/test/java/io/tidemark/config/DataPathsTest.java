@@ -2,6 +2,9 @@ package io.tidemark.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,5 +31,24 @@ class DataPathsTest {
         assertThat(SavedText.withHome(Map.of("log.dirs", "~/a,/b/~/c, ~/d,~/e", "ssl.keystore.location", "/a,~/b")))
                 .containsEntry("log.dirs", home + "/a,/b/~/c," + home + "/d," + home + "/e")
                 .containsEntry("ssl.keystore.location", "/a,~/b");
+    }
+
+    @Test
+    void listInTheSingularKeyMayBeginWithTheHomeDirectoryToo() {
+        assertThat(SavedText.withHome(Map.of("log.dir", "~/a,~/b")).get("log.dir"))
+                .doesNotContain("~/");
+    }
+
+    /** Earlier releases have stored data there, and a second disk must not hide it. */
+    @Test
+    void firstEntryStaysInAFolderNamedTilde() throws IOException {
+        Path old = Path.of("~/old-records");
+        Files.createDirectories(old);
+        try {
+            assertThat(SavedText.withHome(Map.of("log.dirs", old + ",/b"))).containsEntry("log.dirs", old + ",/b");
+        } finally {
+            Files.delete(old);
+            Files.delete(old.getParent());
+        }
     }
 }
