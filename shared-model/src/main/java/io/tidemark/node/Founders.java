@@ -25,10 +25,10 @@ public final class Founders {
     /** Empty if the directory was formatted without. Throws DirectoryException if the file is damaged. */
     public static List<QuorumVoter> read(Path directory) {
         Path file = directory.resolve(FILE);
-        if (!Files.exists(file)) {
-            return List.of();
-        }
         try {
+            if (!FileLookup.exists(file)) {
+                return List.of();
+            }
             return QuorumVoter.parseList(
                     Files.readString(file, StandardCharsets.UTF_8).strip());
         } catch (IOException | IllegalArgumentException e) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.model.PartitionId;
+import io.tidemark.node.FileLookup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ final class AssignedLogs {
         this.file = directory.resolve(FILE);
         this.own = new HashSet<>(checkpointed);
         // Earlier versions wrote no such file. A damaged line only keeps a log.
-        if (Files.exists(file)) {
+        if (FileLookup.exists(file)) {
             Set<String> listed = new HashSet<>(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
             own.removeIf(id -> !listed.contains(id.toString()));
             stored = listed.size() == own.size() ? own : null;

@@ -7,6 +7,7 @@ import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery.Recovery;
+import io.tidemark.node.FileLookup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -130,7 +131,7 @@ final class KnownMetadata {
 
     private synchronized void readHashApart() throws IOException {
         Path file = directory.resolve(HASH_FILE);
-        if (entryHash.isEmpty() && Files.exists(file)) {
+        if (entryHash.isEmpty() && FileLookup.exists(file)) {
             String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
             hashApart = text.matches(index + " \\p{XDigit}{64}");
             entryHash = hashApart ? text.substring(text.indexOf(' ') + 1) : "";

@@ -2,6 +2,7 @@ package io.tidemark.quorum.files;
 
 import io.tidemark.model.metadata.QuorumQuery.Recovery;
 import io.tidemark.node.DirectoryException;
+import io.tidemark.node.FileLookup;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.channels.FileChannel;
@@ -37,7 +38,7 @@ public final class RecoveryFile {
 
     /** Throws {@link DirectoryException} if the file cannot be understood. */
     public static Recovery read(Path file) throws IOException {
-        if (!Files.exists(file)) {
+        if (!FileLookup.exists(file)) {
             return Recovery.NONE;
         }
         Properties properties = new Properties();

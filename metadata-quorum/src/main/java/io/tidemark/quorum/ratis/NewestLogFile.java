@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis;
 
+import io.tidemark.node.FileLookup;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.SegmentFile;
 import java.io.IOException;
@@ -58,7 +59,7 @@ final class NewestLogFile {
     }
 
     private static List<Path> list(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!FileLookup.exists(folder)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(folder)) {

@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.DirectoryException;
+import io.tidemark.node.FileLookup;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.files.NodeFiles;
@@ -37,7 +38,7 @@ final class QuorumStorage {
 
     /** True if this controller still has to join a running quorum. */
     static boolean joining(Path directory) {
-        return Files.exists(directory.resolve(NodeDirectory.JOINING));
+        return isMarked(directory, NodeDirectory.JOINING);
     }
 
     /** Records that the quorum has added this controller. */
@@ -50,7 +51,7 @@ final class QuorumStorage {
      * Throws {@link DirectoryException} if this controller was removed from the quorum: its log ends at that moment.
      */
     static void requireNotRemoved(Path directory) {
-        if (Files.exists(directory.resolve(REMOVED))) {
+        if (isMarked(directory, REMOVED)) {
             throw new DirectoryException(directory
                     + " belongs to a controller that was removed from the quorum. To add it again, move the directory"
                     + " away and run: " + ClusterCommand.of("quorum add N"));
@@ -61,7 +62,7 @@ final class QuorumStorage {
      * Throws {@link DirectoryException} if this controller is to start from an image and has not received it in full.
      */
     static void requireImage(Path directory) {
-        if (Files.exists(directory.resolve(NodeDirectory.AWAITING_IMAGE))) {
+        if (isMarked(directory, NodeDirectory.AWAITING_IMAGE)) {
             throw new DirectoryException(directory
                     + " has not received the image that it must start from. Repeat the command that was refused or"
                     + " interrupted: " + ClusterCommand.of("format --from-image FILE"));
@@ -88,7 +89,15 @@ final class QuorumStorage {
 
     /** True if a controller has run in this directory. */
     static boolean started(Path directory) {
-        return Files.exists(directory.resolve(MARK));
+        return isMarked(directory, MARK);
+    }
+
+    private static boolean isMarked(Path directory, String marker) {
+        try {
+            return FileLookup.exists(directory.resolve(marker));
+        } catch (IOException e) {
+            throw new DirectoryException(directory + " cannot be read (" + e.getMessage() + "); check its disk", e);
+        }
     }
 
     static Path root(Path directory) {
@@ -117,7 +126,7 @@ final class QuorumStorage {
     static boolean begin(Path directory) throws IOException {
         Path mark = directory.resolve(MARK);
         Path root = root(directory);
-        boolean first = !Files.exists(mark);
+        boolean first = !started(directory);
         boolean lost = !first && !Files.isDirectory(root);
         if (lost || !first && Files.size(mark) > 0 && !joining(directory) && !remembers(root)) {
             throw new DirectoryException(
@@ -135,7 +144,7 @@ final class QuorumStorage {
 
     /** False if the directory of a running controller was deleted or replaced. */
     static boolean isThere(Path directory) {
-        return started(directory) && Files.isDirectory(root(directory));
+        return Files.exists(directory.resolve(MARK)) && Files.isDirectory(root(directory));
     }
 
     private static boolean remembers(Path root) throws IOException {

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis;
 
+import io.tidemark.node.FileLookup;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.SegmentFile;
 import java.io.IOException;
@@ -63,7 +64,7 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
      * it try them again. Ratis closes a file only after its sync has succeeded.
      */
     void beforeStart() throws IOException {
-        for (Path file : Files.isDirectory(current) ? list(current) : List.<Path>of()) {
+        for (Path file : FileLookup.exists(current) ? list(current) : List.<Path>of()) {
             if (SegmentFile.parse(file).filter(SegmentFile::isOpen).isPresent()) {
                 try {
                     writeAgain(file);

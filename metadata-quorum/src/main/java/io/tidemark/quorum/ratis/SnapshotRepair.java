@@ -5,6 +5,7 @@ import io.tidemark.model.codec.QueryCodec.QueryFailedException;
 import io.tidemark.model.codec.UnreadableException;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.DirectoryException;
+import io.tidemark.node.FileLookup;
 import io.tidemark.quorum.files.DirectorySource;
 import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.MetadataSource;
@@ -98,7 +99,7 @@ final class SnapshotRepair {
                     : new Loss(damage, latest.get().term(), latest.get().index());
         }
         // Ratis writes this file when it applies an entry.
-        return logStart.isEmpty() && Files.exists(current.resolve("raft-meta.conf"))
+        return logStart.isEmpty() && FileLookup.exists(current.resolve("raft-meta.conf"))
                 ? new Loss(group + " has lost its snapshot and its log", Replay.ANY_TERM, -1)
                 : null;
     }
@@ -108,7 +109,7 @@ final class SnapshotRepair {
     }
 
     private static List<Path> list(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!FileLookup.exists(folder)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(folder)) {

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis;
 
+import io.tidemark.node.FileLookup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ final class UnsharedStart {
 
     private static boolean hasSnapshot(Path group) throws IOException {
         Path snapshots = group.resolve("sm");
-        if (!Files.isDirectory(snapshots)) {
+        if (!FileLookup.exists(snapshots)) {
             return false;
         }
         try (Stream<Path> files = Files.list(snapshots)) {

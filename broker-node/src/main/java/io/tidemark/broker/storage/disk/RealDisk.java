@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.disk;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.LostWritesException;
 import io.tidemark.broker.storage.io.UnreadableException;
+import io.tidemark.node.FileLookup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -85,12 +86,7 @@ public final class RealDisk implements Disk {
 
     @Override
     public boolean exists(Path path) throws IOException {
-        try {
-            path.getFileSystem().provider().checkAccess(path);
-            return true;
-        } catch (NoSuchFileException e) {
-            return false;
-        }
+        return FileLookup.exists(path);
     }
 
     @Override
