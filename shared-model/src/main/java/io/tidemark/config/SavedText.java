@@ -10,14 +10,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Reads text files as editors save them: in UTF-8 with or without a byte order mark, or in Latin-1. */
 public final class SavedText {
-    private static final Pattern LATER_ENTRY_AT_HOME = Pattern.compile(",\\s*(~/[^,]*)");
-
     private SavedText() {}
 
     /** Decodes each line by itself, because several editors may have written one file. Lines end with LF. */
@@ -73,13 +69,17 @@ public final class SavedText {
      */
     public static Map<String, String> withHome(Map<String, String> values) {
         Map<String, String> expanded = new TreeMap<>(values);
-        expanded.replaceAll((key, value) -> isPath(key) ? withHome(value) : value);
-        expanded.replaceAll((key, value) -> key.endsWith(".dirs")
-                ? LATER_ENTRY_AT_HOME
-                        .matcher(value)
-                        .replaceAll(entry -> Matcher.quoteReplacement(
-                                "," + withHome(entry.group(1).strip())))
-                : value);
+        expanded.replaceAll((key, value) -> {
+            if (key.endsWith(".dirs") || key.equals("log.dir")) {
+                return value.contains("~/")
+                        ? DiskConfig.ENTRIES
+                                .splitToStream(value)
+                                .map(SavedText::withHome)
+                                .collect(Collectors.joining(","))
+                        : value;
+            }
+            return isPath(key) ? withHome(value) : value;
+        });
         return expanded;
     }
 
