@@ -1,13 +1,17 @@
 package io.tidemark.config;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the lines of a file that ask for a login, TLS or ACLs, and that a later line with the same key turns off
@@ -21,6 +25,9 @@ public final class CancelledSafeguards {
 
     private static final List<String> ADDRESSES =
             List.of(ConsoleConfig.HOST, ConsoleConfig.PORT, "health.host", "health.port");
+
+    /** The name of a listener, and the protocol or the address that follows it in a list. */
+    private static final Pattern ENTRY = Pattern.compile("([^,:\\s]+)\\s*:([^,]*)");
 
     private CancelledSafeguards() {}
 
@@ -37,25 +44,51 @@ public final class CancelledSafeguards {
                 return null;
             }
         }.load(new StringReader(OVERRIDES.split(SavedText.read(file), 2)[0]));
+        Map<String, String> protocols = protocols(Iterables.getLast(lines.get(Safeguards.PROTOCOLS), ""));
         return lines.keySet().stream()
-                .filter(key -> isCancelled(key, lines.get(key)))
+                .filter(key -> isCancelled(key, lines.get(key), protocols))
                 .map(key -> key + ": a later line of the file turns off the protection that an earlier one asks for;"
                         + " keep only the line that you mean")
                 .toList();
     }
 
-    private static boolean isCancelled(String key, List<String> values) {
+    private static boolean isCancelled(String key, List<String> values, Map<String, String> protocols) {
         String last = values.get(values.size() - 1);
-        return !ADDRESSES.contains(key) && values.stream().anyMatch(earlier -> asksForMore(key, earlier, last));
+        return !ADDRESSES.contains(key)
+                && values.stream().anyMatch(earlier -> asksForMore(key, earlier, last, protocols));
     }
 
-    private static boolean asksForMore(String key, String earlier, String last) {
+    /** @param protocols of the listeners, as the last map of the file has them */
+    private static boolean asksForMore(String key, String earlier, String last, Map<String, String> protocols) {
         if (key.endsWith("listeners")) {
-            return earlier.contains("ssl://") && !last.contains("ssl://")
-                    || earlier.contains("sasl_") && !last.contains("sasl_");
+            return isWeaker(protocolsOf(last, protocols), protocolsOf(earlier, protocols));
+        } else if (key.equals(Safeguards.PROTOCOLS)
+                && protocols(earlier).entrySet().stream()
+                        .anyMatch(was ->
+                                isWeaker(protocols.getOrDefault(was.getKey(), was.getValue()), was.getValue()))) {
+            return true;
         } else if (key.endsWith(Safeguards.CLIENT_AUTH) && earlier.equals("required")) {
             return !last.equals(earlier);
         }
         return Safeguards.asks(key, earlier) && !Safeguards.asks(key, last);
+    }
+
+    /** Both texts name one protocol or several. */
+    private static boolean isWeaker(String later, String earlier) {
+        return Stream.of("ssl", "sasl_").anyMatch(part -> earlier.contains(part) && !later.contains(part));
+    }
+
+    /** A listener that the map lacks is named after its protocol. */
+    private static String protocolsOf(String listeners, Map<String, String> protocols) {
+        return ENTRY.matcher(listeners)
+                .results()
+                .map(entry -> protocols.getOrDefault(entry.group(1), entry.group(1)))
+                .collect(Collectors.joining(","));
+    }
+
+    private static Map<String, String> protocols(String map) {
+        return ENTRY.matcher(map)
+                .results()
+                .collect(Collectors.toMap(entry -> entry.group(1), entry -> entry.group(2), (first, second) -> second));
     }
 }

@@ -45,6 +45,11 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
     private static final Pattern OF_KAFKA_OR_BITNAMI =
             Pattern.compile("(listener\\.name\\..*\\.)?(ssl|sasl|tls)\\..*|client\\.(users|passwords).*|host\\.name");
 
+    /** A plug-in's keys have its name. A key of only these words is about the node's own listeners. */
+    private static final Pattern OF_THE_NODE =
+            Pattern.compile("((server|broker|client|enabled?|disabled?|use|required?|m?tls|ssl|sasl"
+                    + "|bind|listen(er)?|address|addr|host|ip|interface)(\\.|$))+");
+
     private static final String TLS_REMEDY = "for TLS, map a listener to SSL or SASL_SSL in " + Safeguards.PROTOCOLS
             + ", and set ssl.keystore.location, and ssl.client.auth for certificates of clients";
     private static final String LOGIN_REMEDY = "for logins, map a listener to SASL_SSL or SASL_PLAINTEXT in "
@@ -152,6 +157,7 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
                 .filter(entry -> SecurityKeys.find(entry.getKey()).isPresent())
                 .toList();
         if (!OF_KAFKA_OR_BITNAMI.matcher(dotted).matches()
+                && !OF_THE_NODE.matcher(dotted).matches()
                 && security.stream().anyMatch(UnreadSafeguards::namesPlugIn)) {
             return true;
         }

@@ -204,7 +204,8 @@ class IgnoredSecurityTest {
     @ValueSource(strings = {"bind.address=127.0.0.1", "enable.tls=true", "enable.sasl=true"})
     void authorizerOfAnotherMakerExcusesNoOtherRequest(String line) throws IOException {
         assertThat(problems("PLAINTEXT", line)).isNotEmpty();
-        assertThat(problems("PLAINTEXT", "authorizer.class.name=com.example.Acls & super.users=User:ANONYMOUS & " + line))
+        assertThat(problems(
+                        "PLAINTEXT", "authorizer.class.name=com.example.Acls & super.users=User:ANONYMOUS & " + line))
                 .anyMatch(problem -> problem.startsWith(line.substring(0, line.indexOf('='))));
     }
 }
