@@ -128,12 +128,16 @@ final class Undo {
             if (!offset.changes(saved)) {
                 continue;
             }
-            int added = saved == null ? 1 : 0;
-            int longer = Math.max(0, offset.textLength() - (saved == null ? 0 : saved.textLength()));
-            if (added + longer == 0 || (count + added <= MOST_OFFSETS && text + longer <= MOST_TEXT)) {
+            if (saved != null) {
+                // The saved offset must not stay: after a rewind, its group would skip records.
+                int longer = Math.max(0, offset.textLength() - saved.textLength());
+                boolean fits = text + longer <= MOST_TEXT;
+                taken.add(fits ? offset : offset.withoutMetadata());
+                text += fits ? longer : 0;
+            } else if (count < MOST_OFFSETS && text + offset.textLength() <= MOST_TEXT) {
                 taken.add(offset);
-                count += added;
-                text += longer;
+                count++;
+                text += offset.textLength();
             } else {
                 beyond++;
             }

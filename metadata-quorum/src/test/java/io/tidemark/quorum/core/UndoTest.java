@@ -172,8 +172,7 @@ class UndoTest {
         c.run(new QuorumCommand.SaveOffsets(id, List.of(new SavedOffset("g", 0, 7, 1, "", 5))));
         SavedOffset longer = new SavedOffset("g", 0, 8, 1, "x".repeat(Undo.MOST_TEXT), 6);
 
-        assertThat(c.run(new QuorumCommand.SaveOffsets(id, List.of(longer))).toString())
-                .contains("1 offsets exceed");
-        assertThat(c.image.undo().offsets(id)).extracting(SavedOffset::offset).containsExactly(7L);
+        c.run(new QuorumCommand.SaveOffsets(id, List.of(longer)));
+        assertThat(c.image.undo().offsets(id)).containsExactly(new SavedOffset("g", 0, 8, 1, "", 6));
     }
 }

@@ -12,6 +12,10 @@ public record SavedOffset(String group, int partition, long offset, int leaderEp
         return new SavedOffset(group, partition, -1, -1, "", timeMs);
     }
 
+    public SavedOffset withoutMetadata() {
+        return new SavedOffset(group, partition, offset, leaderEpoch, "", timeMs);
+    }
+
     public boolean removes() {
         return offset < 0;
     }
