@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Random;
 
 /**
@@ -28,6 +30,19 @@ final class Fill {
     private final Deque<Long> measured = new ArrayDeque<>();
 
     private long copied;
+
+    /**
+     * The bytes that returning replicas, which may use half of the reserve, have written while a new replica had an answer
+     * waiting for its write. The room for that answer was promised before, so those bytes do not count against it.
+     */
+    private final Map<Answer, Long> overtaken = new HashMap<>();
+
+    /** The fetched records that a replica is writing, known by the offset at which they end. */
+    private record Answer(PartitionHost host, long end) {
+        Answer(PartitionHost host) {
+            this(host, host.replica().stagedEnd());
+        }
+    }
 
     Fill(Machine machine, Volume volume, Random random) {
         this.machine = machine;
@@ -71,14 +86,24 @@ final class Fill {
     }
 
     void beforeWrite(Path path, int bytes) {
-        long least = path.toString().endsWith(".log")
-                ? mustStayFree(path.getParent().getFileName().toString())
-                : -1;
-        if (least < 0) {
+        String folder = path.toString().endsWith(".log")
+                ? path.getParent().getFileName().toString()
+                : "";
+        PartitionHost follower = followerWriting(folder);
+        if (follower == null && !folder.endsWith("-future")) {
             return;
         }
         copied += bytes;
         long free = Collections.max(measured) - copied;
+        long least = reserve;
+        if (follower != null && follower.replica().isBeingAdded()) {
+            least = Math.max(reserve / 2, reserve - overtaken.getOrDefault(new Answer(follower), 0L));
+        } else if (follower != null) {
+            least = reserve / 2;
+            machine.process().hosts().stream()
+                    .filter(host -> isCopying(host) && host.replica().isBeingAdded())
+                    .forEach(host -> overtaken.merge(new Answer(host), (long) bytes, Long::sum));
+        }
         if (free < least) {
             machine.sim()
                     .checks()
@@ -89,22 +114,27 @@ final class Fill {
         }
     }
 
-    /** Returns -1 if a write to that folder is no copy. */
-    private long mustStayFree(String folder) {
-        if (folder.endsWith("-future")) {
-            return reserve;
-        } else if (machine.up()) {
+    /**
+     * Returns null unless a follower outside the ISR is writing to that folder. The name alone does not tell: an open file
+     * keeps its path when its topic is renamed, and another topic may have that path now.
+     */
+    private PartitionHost followerWriting(String folder) {
+        if (machine.up() && !folder.isEmpty()) {
             for (PartitionHost host : machine.process().hosts()) {
-                if (host.name().toString().equals(folder)
-                        && host.directory().path().equals(volume.root)
-                        && !host.failed()
-                        && !host.paused()
-                        && host.replica() != null
-                        && host.replica().fetchMayWait()) {
-                    return host.replica().isBeingAdded() ? reserve : reserve / 2;
+                if (isCopying(host) && !host.paused() && host.name().toString().equals(folder)) {
+                    return host;
                 }
             }
         }
-        return -1;
+        return null;
+    }
+
+    /** True if the replica follows outside the ISR, and has fetched records that it has not written yet. */
+    private boolean isCopying(PartitionHost host) {
+        return !host.failed()
+                && host.replica() != null
+                && host.directory().path().equals(volume.root)
+                && host.replica().fetchMayWait()
+                && host.replica().fetchWaitsForSync();
     }
 }

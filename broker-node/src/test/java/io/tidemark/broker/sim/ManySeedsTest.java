@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fixed seeds for each feature, which take minutes; scripts/dev/sim.sh runs more of them. */
 @Tag("long")
@@ -158,6 +159,13 @@ class ManySeedsTest {
         }
         assertThat(gaveWay).as("leaders that gave way to a longer log").isPositive();
         assertThat(tooLate).as("partitions whose records were given up").isPositive();
+    }
+
+    /** Two topics under one name, copies that overtake each other, and several unclean elections in a row. */
+    @ParameterizedTest
+    @ValueSource(longs = {709, 846, 1_830, 2_433})
+    void rareSituationsOnFillingDisksHold(long seed) {
+        SimulationTest.keepsItsPromises(errors, Mix.FILLING_FROM + seed);
     }
 
     @Test

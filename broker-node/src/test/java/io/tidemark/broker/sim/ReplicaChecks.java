@@ -278,7 +278,7 @@ final class ReplicaChecks {
             history.givenUp(epoch, common, sim.queue().now());
             checks.restores().uncleanElection(host.id());
             // Its log may continue with batches that an earlier election lost: from now on they are exposed again.
-            one.exposedTo = Math.min(one.exposedTo, common);
+            one.exposedTo = Math.min(one.exposedTo, history.end());
         }
         if (epoch > history.leaderEpoch()) {
             history.led(process, epoch, LeaderProbe.storedLogStart(replica));

@@ -123,6 +123,9 @@ final class TransactionScan {
         for (Span span : spans) {
             if (span.committed && span.marker >= common) {
                 lostTheirCommit.addAll(span.batches);
+            } else if (span.marker < common) {
+                // The leader of an earlier election has ended them anew, and that marker stays.
+                span.batches.forEach(lostTheirCommit::remove);
             }
         }
         needNoMarker.clear();
