@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The files and variables of secured Kafka nodes start as they are (U4.12). */
 @Tag("long")
 class SecuredFilesTest {
-    private static final String NODE = """
+    private static final String NODE_WITHOUT_LOGIN = """
             process.roles=broker,controller
             node.id=1
             controller.quorum.voters=1@127.0.0.1:PORT-0
@@ -55,6 +55,8 @@ class SecuredFilesTest {
             listeners=INNER://127.0.0.1:PORT-1,CONTROLLER://127.0.0.1:PORT-0
             inter.broker.listener.name=INNER
             authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+            """;
+    private static final String NODE = NODE_WITHOUT_LOGIN + """
             sasl.enabled.mechanisms=PLAIN
             sasl.mechanism.inter.broker.protocol=PLAIN
             """;
@@ -215,7 +217,7 @@ class SecuredFilesTest {
         Path key = readable(issuer.issue("controller-7").writePem(folder.resolve("one.pem")));
         Map<String, String> tls = TestIssuer.keys("", key, trust);
         tls.put("ssl.endpoint.identification.algorithm", "");
-        String text = NODE
+        String text = NODE_WITHOUT_LOGIN
                 + "listener.security.protocol.map=INNER:SSL,CONTROLLER:SSL\nssl.client.auth=required\nsuper.users=User:CN=controller-7\n"
                 + tls.entrySet().stream().map(line -> line + "\n").collect(Collectors.joining());
         Path first = start("first", text, Map.of());
