@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -73,7 +74,7 @@ class FenceCostTest {
                 "register", most -> Registration.decide(c.image, returning, c.context(), most),
                 "unregister", most -> BrokerLifecycle.unregister(c.image, new UnregisterBroker(1, "test"), none, most));
         decisions.forEach((name, decision) -> {
-            decision.apply(EntryBound.USUAL);
+            assertThat(decision.apply(EntryBound.USUAL).records()).hasSizeGreaterThan(4_000);
             long whole = allocatedBy(() -> decision.apply(EntryBound.USUAL));
             long part = allocatedBy(() -> decision.apply(new EntryBound(10, Integer.MAX_VALUE)));
             assertThat(part).as(name).isLessThan(whole / 4);
@@ -91,10 +92,12 @@ class FenceCostTest {
                 .isLessThan(4_000 * 200);
     }
 
-    private static long allocatedBy(Runnable work) {
+    private static long allocatedBy(Supplier<?> work) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
-        work.run();
-        return threads.getCurrentThreadAllocatedBytes() - before;
+        Object result = work.get();
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        assertThat(result).isNotNull();
+        return allocated;
     }
 }
