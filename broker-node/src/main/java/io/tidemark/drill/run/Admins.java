@@ -128,10 +128,6 @@ final class Admins implements AutoCloseable {
         }
     }
 
-    int brokerCount() {
-        return get(admin.describeCluster().nodes()).size();
-    }
-
     String clusterId() {
         return get(admin.describeCluster().clusterId());
     }
