@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 final class Commands {
     private static final String PROGRAM = "tidemark";
     /** Finds the program where a shell would run it, with its arguments up to a pipe, a comment or a description. */
-    private static final Pattern CALL = Pattern.compile("(?:^|[(|&;]|\\bdo | -- )\\s*(?:[A-Z_]+=\\S+ )*(?:scripts/|bin/)?"
-            + PROGRAM + " (?=(.*?)(?: [|&#<>]|[;)]| {2}|$))");
+    private static final Pattern CALL =
+            Pattern.compile("(?:^|[(|&;]|\\bdo | -- )\\s*(?:[A-Z_]+=\\S+ )*(?:scripts/|bin/)?" + PROGRAM
+                    + " (?=(.*?)(?: [|&#<>]|[;)]| {2}|$))");
 
     private static final String NAME = "[a-z][a-z0-9-]*";
     private static final String OPTION = "--?[a-zA-Z].*";
@@ -45,7 +46,9 @@ final class Commands {
     /** Returns the first unknown word of each call in this line. */
     List<String> unknownIn(String line) {
         List<String> unknown = new ArrayList<>();
-        CALL.matcher(line).results().forEach(call -> unknown(PROGRAM, call.group(1)).ifPresent(unknown::add));
+        CALL.matcher(line)
+                .results()
+                .forEach(call -> unknown(PROGRAM, call.group(1)).ifPresent(unknown::add));
         unknownInShortForm(line).ifPresent(unknown::add);
         return unknown;
     }

@@ -19,8 +19,8 @@ class NamedCommandsTest {
     private static final Commands COMMANDS = new Commands();
     private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]*");
     /** Options of scripts/dist.sh and of Kafka's tools that pages name without their command. */
-    private static final List<String> OF_OTHER_PROGRAMS =
-            List.of("--deb", "--jdk", "--junit", "--runtime", "--bootstrap-controller", "--describe", "--offsets-decoder");
+    private static final List<String> OF_OTHER_PROGRAMS = List.of(
+            "--deb", "--jdk", "--junit", "--runtime", "--bootstrap-controller", "--describe", "--offsets-decoder");
 
     private static List<Path> pagesForUsers() {
         return Stream.concat(UserPagesTest.pages().stream(), Stream.of("CHANGELOG.md"))
@@ -32,20 +32,22 @@ class NamedCommandsTest {
     @Test
     void everyNamedCommandAndOptionExists() {
         List<Path> forUsers = pagesForUsers();
-        assertThat(TREE.filesEndingIn(".md").stream().flatMap(page -> Page.read(page).code().stream()
-                        .filter(line -> forUsers.contains(page) || line.contains("tidemark "))
-                        .flatMap(line -> COMMANDS.unknownIn(line).stream()
-                                .map(word -> TREE.name(page) + ": " + word + " in: " + line))))
+        assertThat(TREE.filesEndingIn(".md").stream()
+                        .flatMap(page -> Page.read(page).code().stream()
+                                .filter(line -> forUsers.contains(page) || line.contains("tidemark "))
+                                .flatMap(line -> COMMANDS.unknownIn(line).stream()
+                                        .map(word -> TREE.name(page) + ": " + word + " in: " + line))))
                 .isEmpty();
     }
 
     @Test
     void optionThatStandsAloneBelongsToSomeCommand() {
-        assertThat(pagesForUsers().stream().flatMap(page -> Page.read(page).code().stream()
-                        .filter(line -> line.startsWith("--"))
-                        .flatMap(line -> OPTION.matcher(line).results().map(MatchResult::group))
-                        .filter(option -> !COMMANDS.hasOption(option) && !OF_OTHER_PROGRAMS.contains(option))
-                        .map(option -> TREE.name(page) + ": " + option)))
+        assertThat(pagesForUsers().stream()
+                        .flatMap(page -> Page.read(page).code().stream()
+                                .filter(line -> line.startsWith("--"))
+                                .flatMap(line -> OPTION.matcher(line).results().map(MatchResult::group))
+                                .filter(option -> !COMMANDS.hasOption(option) && !OF_OTHER_PROGRAMS.contains(option))
+                                .map(option -> TREE.name(page) + ": " + option)))
                 .isEmpty();
     }
 

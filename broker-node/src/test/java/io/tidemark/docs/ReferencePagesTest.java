@@ -31,7 +31,8 @@ class ReferencePagesTest {
             List.of("quickstart.sh", "tidemark.sh", "kafka.sh", "metadata-log.sh", "log.sh", "drill.sh", "dist.sh");
 
     private static final Map<String, Supplier<String>> PARTS = Map.ofEntries(
-            Map.entry("commands", () -> SCRIPTS.stream().map(ScriptHelp::section).collect(joining("\n"))),
+            Map.entry(
+                    "commands", () -> SCRIPTS.stream().map(ScriptHelp::section).collect(joining("\n"))),
             Map.entry("cluster-commands", () -> ScriptHelp.section("cluster.sh")),
             Map.entry("script-paths", ScriptHelp::paths),
             Map.entry("node-keys", KeyTables::ofAllNodes),

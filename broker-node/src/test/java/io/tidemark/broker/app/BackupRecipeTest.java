@@ -138,8 +138,7 @@ class BackupRecipeTest {
         Files.writeString(
                 file,
                 "#!/bin/sh\ncommand=$1\nshift\nexec '%s' \"$command\" --inventory '%s' --data '%s' \"$@\"\n"
-                        .formatted(
-                                TREE.resolve("scripts/tidemark"), cluster.inventory, root.resolve("cluster")));
+                        .formatted(TREE.resolve("scripts/tidemark"), cluster.inventory, root.resolve("cluster")));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 }

@@ -63,7 +63,8 @@ class TutorialTest {
 
     @Test
     void tutorialWorksAsPrinted() throws Exception {
-        List<Example> examples = Page.read(ScratchTree.ROOT.resolve("docs/start.md")).examples();
+        List<Example> examples =
+                Page.read(ScratchTree.ROOT.resolve("docs/start.md")).examples();
         assertThat(examples).isNotEmpty();
         try {
             for (Example example : examples) {
@@ -79,7 +80,9 @@ class TutorialTest {
         if (assignment.matches()) {
             String name = assignment.group(1);
             Run run = shell.run(example.command() + " && printf %s \"$" + name + "\"");
-            assertThat(run.status()).as("%s: %s", example.command(), run.output()).isZero();
+            assertThat(run.status())
+                    .as("%s: %s", example.command(), run.output())
+                    .isZero();
             shell.export(name, run.output());
         } else if (SHOWS_STATE.matcher(example.command()).find()) {
             eventually(() -> check(example));
