@@ -21,11 +21,11 @@ record UnreadSafeguards(ConfigReader reader, OwnPorts ports) {
             words("m?tls|ssl|x509|certs?|certificates?|(key|trust)\\.?stores?|encrypt(ion|ed)?");
     private static final Pattern ACLS = words("acls?|rbac|authz|authori[sz](er|ation)|super\\.?users?|principals?");
     private static final Pattern CREDENTIALS =
-            words("users?|usernames?|passwords?|passwd|pass|pwd|secret|credentials?");
+            words("users?|usernames?|\\w*passwords?|\\w*passwd|(require)?pass|pwd|secret|credentials?");
     private static final Pattern LOGIN = words("sasl|jaas|scram|gssapi|kerberos|krb5|keytab|oauth(bearer)?|oidc|ldap"
-            + "|authn?|authenticat(e|ion|or)|login|secured?|security|token");
+            + "|authn?|authenticat(e|ion|or)|login|secured?|security|token|anonymous|insecure");
     private static final Pattern ADDRESS = Pattern.compile(
-            "host\\.name|(.*\\.)?(bind|listen|listener)\\.(address|addr|host|ip|interface)|(.*\\.)?bind|listen|interface");
+            "host\\.name|(.*\\.)?(bind|listen|listener|network)\\.(address|addr|host|ip|interface)|(.*\\.)?bind|listen|interface");
     private static final Pattern CALLERS =
             words("(allow|white|deny|black|block)\\.?list|allowed\\.(ips?|hosts|addresses)");
     private static final Pattern SECURED_VALUE =

@@ -106,6 +106,11 @@ class IgnoredSecurityTest {
             PLAINTEXT | inter.broker.protocol=SASL_PLAINTEXT            | listener.security.protocol.map
             SSL       | client.protocol=SASL_SSL                        | listener.security.protocol.map
             PLAINTEXT | admin.pass=hunter2                              | --add-scram
+            PLAINTEXT | requirepass=hunter2                             | --add-scram
+            PLAINTEXT | adminpassword=hunter2                           | --add-scram
+            PLAINTEXT | allow_anonymous=false                           | --add-scram
+            PLAINTEXT | insecure=false                                  | --add-scram
+            PLAINTEXT | network.host=127.0.0.1                          | in listeners
             PLAINTEXT | api.secret=hunter2                              | --add-scram
             PLAINTEXT | topic.auth.enabled=true                         | --add-scram
             PLAINTEXT | topic.acls=User:a                               | authorizer.class.name
