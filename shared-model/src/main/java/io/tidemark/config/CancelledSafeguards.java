@@ -6,6 +6,7 @@ import com.google.common.collect.MultimapBuilder;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -45,6 +46,11 @@ public final class CancelledSafeguards {
             }
         }.load(new StringReader(OVERRIDES.split(SavedText.read(file), 2)[0]));
         Map<String, String> protocols = protocols(Iterables.getLast(lines.get(Safeguards.PROTOCOLS), ""));
+        // TLS on the controllers' port is a login by certificate. "tidemark certificates" appends it in place of SASL.
+        for (String name :
+                DiskConfig.ENTRIES.split(Iterables.getLast(lines.get("controller.listener.names"), "controller"))) {
+            protocols.remove(name, "ssl");
+        }
         return lines.keySet().stream()
                 .filter(key -> isCancelled(key, lines.get(key), protocols))
                 .map(key -> key + ": a later line of the file turns off the protection that an earlier one asks for;"
@@ -89,6 +95,7 @@ public final class CancelledSafeguards {
     private static Map<String, String> protocols(String map) {
         return ENTRY.matcher(map)
                 .results()
-                .collect(Collectors.toMap(entry -> entry.group(1), entry -> entry.group(2), (first, second) -> second));
+                .collect(Collectors.toMap(
+                        entry -> entry.group(1), entry -> entry.group(2), (first, second) -> second, HashMap::new));
     }
 }

@@ -213,4 +213,14 @@ class IgnoredSecurityTest {
                         "PLAINTEXT", "authorizer.class.name=com.example.Acls & super.users=User:ANONYMOUS & " + line))
                 .anyMatch(problem -> problem.startsWith(line.substring(0, line.indexOf('='))));
     }
+
+    @Test
+    void laterLineMayGiveTheControllersCertificatesInPlaceOfSasl() throws IOException {
+        String map = Safeguards.PROTOCOLS + "=OUTER:SASL_SSL,CONTROLLER:";
+
+        assertThat(CancelledSafeguards.in(file("SASL_SSL", map + "SASL_SSL & " + map + "SSL")))
+                .isEmpty();
+        assertThat(CancelledSafeguards.in(file("SASL_SSL", map + "SASL_SSL & " + map + "PLAINTEXT")))
+                .hasSize(1);
+    }
 }
