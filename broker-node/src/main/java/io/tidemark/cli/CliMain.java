@@ -2,6 +2,16 @@ package io.tidemark.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.cli.balance.Balance;
+import io.tidemark.cli.balance.Retire;
+import io.tidemark.cli.certificate.ControllerCertificates;
+import io.tidemark.cli.common.Failure;
+import io.tidemark.cli.common.Terminal;
+import io.tidemark.cli.disk.DiskCommands;
+import io.tidemark.cli.group.GroupCommands;
+import io.tidemark.cli.record.Consume;
+import io.tidemark.cli.record.Produce;
+import io.tidemark.cli.topic.TopicCommands;
 import io.tidemark.node.Position;
 import io.tidemark.node.ProcessStart;
 import java.io.BufferedOutputStream;
@@ -15,7 +25,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /**
@@ -24,7 +33,7 @@ import picocli.CommandLine.Option;
  * starts this class; it answers {@code tidemark --help} and runs the scripted commands itself.
  */
 @Command(name = "tidemark")
-public final class CliMain {
+public final class CliMain implements Terminal.Owner {
     private static final Map<String, Class<?>> COMMANDS = Map.of(
             "topic",
             TopicCommands.class,
@@ -72,7 +81,7 @@ public final class CliMain {
     }
 
     /** Returns 0, 1 after a failure, and 2 after wrong usage. */
-    static int run(Terminal terminal, String... arguments) {
+    public static int run(Terminal terminal, String... arguments) {
         if (Stream.of(arguments).anyMatch(word -> word.indexOf('\uFFFD') >= 0)) {
             terminal.note("tidemark: an argument is not in the encoding of the locale; check LANG and LC_ALL");
             return 2;
@@ -126,7 +135,8 @@ public final class CliMain {
         return new CommandLine.TypeConversionException(message);
     }
 
-    static Terminal terminalOf(CommandSpec command) {
-        return ((CliMain) command.root().userObject()).terminal;
+    @Override
+    public Terminal terminal() {
+        return terminal;
     }
 }

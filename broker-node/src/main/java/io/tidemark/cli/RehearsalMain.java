@@ -2,6 +2,7 @@ package io.tidemark.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.cli.common.Terminal;
 import io.tidemark.node.ProcessStart;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;

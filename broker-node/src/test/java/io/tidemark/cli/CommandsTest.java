@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tidemark.broker.app.StreamsMember;
+import io.tidemark.broker.coordinator.group.StreamsMember;
 import io.tidemark.broker.net.RawClient;
+import io.tidemark.cli.common.Terminal;
 import io.tidemark.junit.Api;
 import io.tidemark.junit.KafkaError;
 import io.tidemark.junit.Tidemark;

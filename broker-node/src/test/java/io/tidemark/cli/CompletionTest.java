@@ -3,6 +3,7 @@ package io.tidemark.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.cli.common.Terminal;
 import io.tidemark.node.FormatMain;
 import io.tidemark.quorum.inspect.MetadataLogMain;
 import io.tidemark.tools.log.LogTool;

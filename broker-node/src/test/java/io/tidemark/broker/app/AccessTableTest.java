@@ -16,6 +16,7 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.coordinator.group.StreamsMember;
 import io.tidemark.broker.net.SampleRequests;
 import io.tidemark.model.metadata.OwnResource;
 import java.nio.ByteBuffer;

@@ -6,6 +6,7 @@ import io.tidemark.broker.net.RawClient;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ControllerConfig;
+import io.tidemark.console.ConsoleClient;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
@@ -57,8 +58,8 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
  * super user. A user with the name "broker-N" or "operator-NAME" connects to the inter-broker listener, with a
  * certificate of the nodes' issuer.
  */
-final class AuthorizedCluster implements AutoCloseable {
-    static final String ADMIN = "admin";
+public final class AuthorizedCluster implements AutoCloseable {
+    public static final String ADMIN = "admin";
 
     /** The password of a listener that does not exist, which no response may contain. */
     static final String SECRET = "only-in-the-file";
@@ -80,7 +81,7 @@ final class AuthorizedCluster implements AutoCloseable {
     private final ControllerNode controller;
     private final Admin admin;
 
-    AuthorizedCluster(Path root, int brokerCount) throws IOException, InterruptedException {
+    public AuthorizedCluster(Path root, int brokerCount) throws IOException, InterruptedException {
         this.root = root;
         nodesTrust = nodes.writePem(root.resolve("nodes.pem"));
         clientsTrust = clients.writePem(root.resolve("clients.pem"));
@@ -164,16 +165,16 @@ final class AuthorizedCluster implements AutoCloseable {
                 .port();
     }
 
-    ClusterImage image() {
+    public ClusterImage image() {
         return BrokerCluster.newestImage(brokers);
     }
 
-    Admin admin() {
+    public Admin admin() {
         return admin;
     }
 
     /** Returns the console of broker 1, for a browser with the user's certificate. */
-    ConsoleClient console(String user) {
+    public ConsoleClient console(String user) {
         try (Certificates certificates = Certificates.open(user, keys(user))) {
             return new ConsoleClient(
                     HttpClient.newBuilder().sslContext(certificates.context()).build(),
@@ -183,20 +184,20 @@ final class AuthorizedCluster implements AutoCloseable {
     }
 
     /** Returns the properties of an unmodified client. */
-    Map<String, Object> client(String user) {
+    public Map<String, Object> client(String user) {
         Map<String, Object> properties = new HashMap<>(keys(user));
         properties.put("bootstrap.servers", HOST + ":" + port(user));
         properties.put("security.protocol", "SSL");
         return properties;
     }
 
-    KafkaProducer<String, String> producer(String user, Map<String, Object> more) {
+    public KafkaProducer<String, String> producer(String user, Map<String, Object> more) {
         Map<String, Object> properties = client(user);
         properties.putAll(more);
         return new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer());
     }
 
-    KafkaConsumer<String, String> consumer(String user, Map<String, Object> more) {
+    public KafkaConsumer<String, String> consumer(String user, Map<String, Object> more) {
         Map<String, Object> properties = client(user);
         properties.put("auto.offset.reset", "earliest");
         properties.putAll(more);
@@ -204,7 +205,7 @@ final class AuthorizedCluster implements AutoCloseable {
     }
 
     /** Creates a topic with replicas on all brokers. Broker 1 leads partition 0, the next broker partition 1. */
-    Uuid createTopic(String name, int partitions) throws Exception {
+    public Uuid createTopic(String name, int partitions) throws Exception {
         Map<Integer, List<Integer>> replicas = new HashMap<>();
         for (int partition = 0; partition < partitions; partition++) {
             for (int i = 0; i < brokers.size(); i++) {
@@ -233,19 +234,19 @@ final class AuthorizedCluster implements AutoCloseable {
         }
     }
 
-    static AclBinding allow(String user, AclOperation operation, ResourceType type, String name) {
+    public static AclBinding allow(String user, AclOperation operation, ResourceType type, String name) {
         return new AclBinding(
                 new ResourcePattern(type, name, PatternType.LITERAL),
                 new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
     }
 
     /** Returns when the ACLs are in force on every broker. */
-    void add(AclBinding... acls) throws Exception {
+    public void add(AclBinding... acls) throws Exception {
         admin.createAcls(List.of(acls)).all().get();
         BrokerCluster.awaitSameMetadata(brokers);
     }
 
-    void remove(AclBinding... acls) throws Exception {
+    public void remove(AclBinding... acls) throws Exception {
         assertThat(admin.deleteAcls(
                                 Arrays.stream(acls).map(AclBinding::toFilter).toList())
                         .all()
@@ -255,18 +256,18 @@ final class AuthorizedCluster implements AutoCloseable {
     }
 
     /** Sends a request to broker 1, on the one connection of that user, and returns the response. */
-    AbstractResponse call(String user, AbstractRequest request) {
+    public AbstractResponse call(String user, AbstractRequest request) {
         send(user, request);
         return receive(user, request.apiKey(), request.version());
     }
 
     /** @param request header and body, with the correlation id 0 */
-    AbstractResponse call(String user, ApiKeys api, short version, byte[] request) {
+    public AbstractResponse call(String user, ApiKeys api, short version, byte[] request) {
         send(user, ByteBuffer.wrap(request));
         return receive(user, api, version);
     }
 
-    void send(String user, AbstractRequest request) {
+    public void send(String user, AbstractRequest request) {
         send(user, request.serializeWithHeader(new RequestHeader(request.apiKey(), request.version(), "raw", 0)));
     }
 
@@ -278,7 +279,7 @@ final class AuthorizedCluster implements AutoCloseable {
         }
     }
 
-    AbstractResponse receive(String user, ApiKeys api, short version) {
+    public AbstractResponse receive(String user, ApiKeys api, short version) {
         try {
             DataInputStream in = new DataInputStream(connections.get(user).getInputStream());
             ByteBuffer response = ByteBuffer.wrap(in.readNBytes(in.readInt()));
@@ -300,7 +301,7 @@ final class AuthorizedCluster implements AutoCloseable {
     }
 
     /** Closes the connection that {@link #send} uses for the user. */
-    void disconnect(String user) throws IOException {
+    public void disconnect(String user) throws IOException {
         connections.remove(user).close();
     }
 

@@ -33,7 +33,7 @@ import org.awaitility.Awaitility;
  * folder.
  */
 public final class BrokerCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path root;
     private final QuorumHarness quorum;
@@ -50,7 +50,7 @@ public final class BrokerCluster implements AutoCloseable {
     }
 
     /** @param own settings of a single broker, by id, in addition to those of all brokers */
-    BrokerCluster(
+    public BrokerCluster(
             Path root,
             int controllers,
             int brokerCount,
@@ -65,7 +65,7 @@ public final class BrokerCluster implements AutoCloseable {
     }
 
     /** @param own settings of a single broker, by id, in addition to those of all brokers */
-    BrokerCluster(
+    public BrokerCluster(
             Path root,
             QuorumHarness quorum,
             int brokerCount,
@@ -165,19 +165,19 @@ public final class BrokerCluster implements AutoCloseable {
     }
 
     /** Posts work to the loop of a broker's replica. */
-    void onLoop(int id, String topic, int partition, Consumer<PartitionHost> work) {
+    public void onLoop(int id, String topic, int partition, Consumer<PartitionHost> work) {
         PartitionId replica = partition(topic, partition).id();
         PartitionLoop loop = brokers.get(id).partitions().loopOf(replica);
         loop.post(() -> work.accept(loop.host(replica)));
     }
 
     /** Returns the address of a broker's console. */
-    String console(int id) {
+    public String console(int id) {
         return brokers.get(id).console();
     }
 
     /** Returns the health port of a broker. */
-    int healthPort(int id) {
+    public int healthPort(int id) {
         return brokers.get(id).healthPort();
     }
 
@@ -194,7 +194,7 @@ public final class BrokerCluster implements AutoCloseable {
     }
 
     /** Until its fence, a killed broker is still the leader of its partitions in the metadata. */
-    void killAndAwaitFence(int id) {
+    public void killAndAwaitFence(int id) {
         kill(id);
         Awaitility.await("the fence of broker " + id)
                 .atMost(PATIENCE)
@@ -209,11 +209,11 @@ public final class BrokerCluster implements AutoCloseable {
     }
 
     /** Waits until each running broker has the metadata that any of them has now. */
-    void awaitSameMetadata() {
+    public void awaitSameMetadata() {
         awaitSameMetadata(brokers.values());
     }
 
-    static void awaitSameMetadata(Collection<Broker> brokers) {
+    public static void awaitSameMetadata(Collection<Broker> brokers) {
         long newest = newestIndex(brokers);
         Awaitility.await()
                 .atMost(BrokerCluster.PATIENCE)

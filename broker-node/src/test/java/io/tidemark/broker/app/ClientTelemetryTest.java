@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.broker.net.RawClient;
 import java.io.IOException;
 import java.io.OutputStream;

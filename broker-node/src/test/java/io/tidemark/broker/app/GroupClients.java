@@ -25,14 +25,14 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 
 /** Unmodified clients for tests of groups: running members, an admin client and a producer. */
-final class GroupClients {
+public final class GroupClients {
     private GroupClients() {}
 
-    static Admin admin(BrokerCluster cluster) {
+    public static Admin admin(BrokerCluster cluster) {
         return Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
     }
 
-    static void createTopic(BrokerCluster cluster, String topic, int partitions, int replicas) throws Exception {
+    public static void createTopic(BrokerCluster cluster, String topic, int partitions, int replicas) throws Exception {
         try (Admin admin = admin(cluster)) {
             admin.createTopics(List.of(new NewTopic(topic, partitions, (short) replicas)))
                     .all()
@@ -44,7 +44,7 @@ final class GroupClients {
     }
 
     /** The partition of __consumer_offsets that holds the group. */
-    static int offsetsPartition(BrokerCluster cluster, String group) {
+    public static int offsetsPartition(BrokerCluster cluster, String group) {
         return Utils.abs(group.hashCode())
                 % cluster.image()
                         .topic(Topic.GROUP_METADATA_TOPIC_NAME)
@@ -52,12 +52,12 @@ final class GroupClients {
                         .size();
     }
 
-    static PartitionState coordinatorOf(BrokerCluster cluster, String group) {
+    public static PartitionState coordinatorOf(BrokerCluster cluster, String group) {
         return cluster.partition(Topic.GROUP_METADATA_TOPIC_NAME, offsetsPartition(cluster, group));
     }
 
     /** Writes the values {@code from} to {@code to} - 1, spread over the partitions in turn. */
-    static void produce(BrokerCluster cluster, String topic, int partitions, int from, int to) {
+    public static void produce(BrokerCluster cluster, String topic, int partitions, int from, int to) {
         Map<String, Object> properties = new HashMap<>();
         properties.put("bootstrap.servers", cluster.bootstrap());
         properties.put("acks", "all");
@@ -72,7 +72,8 @@ final class GroupClients {
     }
 
     /** Creates a consumer. With {@code reset} "none", a lost committed offset causes an exception. */
-    static KafkaConsumer<String, String> consumer(BrokerCluster cluster, String protocol, String group, String reset) {
+    public static KafkaConsumer<String, String> consumer(
+            BrokerCluster cluster, String protocol, String group, String reset) {
         Map<String, Object> properties = new HashMap<>();
         properties.put("bootstrap.servers", cluster.bootstrap());
         properties.put("group.id", group);
@@ -85,7 +86,7 @@ final class GroupClients {
         return new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer());
     }
 
-    static Map<TopicPartition, OffsetAndMetadata> committed(
+    public static Map<TopicPartition, OffsetAndMetadata> committed(
             BrokerCluster cluster, String protocol, String group, String topic, int partitions) {
         List<TopicPartition> asked = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {

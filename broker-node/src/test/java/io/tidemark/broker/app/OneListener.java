@@ -30,14 +30,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.MetadataRequest;
 
 /** A real secured listener named OUTER on a free port, in front of the admin APIs over metadata in memory. */
-final class OneListener implements AutoCloseable {
-    static final String NAME = "OUTER";
+public final class OneListener implements AutoCloseable {
+    public static final String NAME = "OUTER";
     static final String PREFIX = SecurityConfig.prefix(NAME);
 
     final FakeQuorum quorum = new FakeQuorum();
-    final NetServer server;
+    public final NetServer server;
     final SecuredListeners secured;
-    final int port;
+    public final int port;
 
     /** The calls that have reached the APIs, without ApiVersions. */
     final List<Call> calls = new CopyOnWriteArrayList<>();
@@ -48,11 +48,11 @@ final class OneListener implements AutoCloseable {
     private final SecurityProtocol protocol;
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
-    OneListener(SecurityProtocol protocol, Map<String, String> keys) throws IOException {
+    public OneListener(SecurityProtocol protocol, Map<String, String> keys) throws IOException {
         this(protocol, keys, false, ListenerSecurity.Deadlines.USUAL);
     }
 
-    OneListener(
+    public OneListener(
             SecurityProtocol protocol,
             Map<String, String> keys,
             boolean interBroker,
@@ -81,12 +81,12 @@ final class OneListener implements AutoCloseable {
         quorum.register(1, "", new Endpoint(NAME, "127.0.0.1", port));
     }
 
-    static MetadataRequest metadata() {
+    public static MetadataRequest metadata() {
         return new MetadataRequest(new MetadataRequestData(), ApiKeys.METADATA.latestVersion());
     }
 
     /** Sends a request, and returns it as the APIs have seen it. */
-    Call seen(RawClient client) throws IOException {
+    public Call seen(RawClient client) throws IOException {
         client.call(metadata());
         return calls.get(calls.size() - 1);
     }

@@ -30,20 +30,20 @@ import org.awaitility.Awaitility;
  * Three controllers and three brokers, each in a process of its own, run by scripts/cluster.sh as an operator would do
  * it.
  */
-final class ProcessCluster implements AutoCloseable {
-    static final String TOPIC = "orders";
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+public final class ProcessCluster implements AutoCloseable {
+    public static final String TOPIC = "orders";
+    public static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
     private static final Path SCRIPTS =
             Path.of("..", "scripts").toAbsolutePath().normalize();
 
-    final Path inventory;
+    public final Path inventory;
     private final Path data;
     private final String bootstrap;
 
     /** The exit status and the output of a command. */
-    record Run(int status, String output) {}
+    public record Run(int status, String output) {}
 
     private ProcessCluster(Path data, Path inventory) throws Exception {
         this.data = data;
@@ -52,7 +52,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Formats and starts a cluster of this build whose files are in {@code data}. */
-    static ProcessCluster start(Path data) throws Exception {
+    public static ProcessCluster start(Path data) throws Exception {
         ProcessCluster cluster = unformatted(data);
         cluster.succeeds("format");
         cluster.succeeds("up");
@@ -60,7 +60,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Writes only the inventory, with these further lines. */
-    static ProcessCluster unformatted(Path data, String... settings) throws Exception {
+    public static ProcessCluster unformatted(Path data, String... settings) throws Exception {
         List<String> lines = onFreePorts();
         lines.addAll(List.of(settings));
         return new ProcessCluster(data, Files.write(data.resolve("six.conf"), lines));
@@ -71,33 +71,34 @@ final class ProcessCluster implements AutoCloseable {
         cluster("down");
     }
 
-    Run succeeds(String command) throws Exception {
+    public Run succeeds(String command) throws Exception {
         Run run = cluster(command);
         assertThat(run.status()).as(command + ": " + run.output()).isZero();
         return run;
     }
 
     /** Runs a command with the scripts and the jars of a release. */
-    Run succeeds(String command, Release release) throws Exception {
+    public Run succeeds(String command, Release release) throws Exception {
         Run run = run(release.script("cluster.sh"), command, release.environment());
         assertThat(run.status()).as(command + ": " + run.output()).isZero();
         return run;
     }
 
-    Run cluster(String arguments) throws IOException, InterruptedException {
+    public Run cluster(String arguments) throws IOException, InterruptedException {
         return run("cluster.sh", arguments);
     }
 
     /** Lets the command take up to that many seconds. */
-    Run cluster(String arguments, int seconds) throws IOException, InterruptedException {
+    public Run cluster(String arguments, int seconds) throws IOException, InterruptedException {
         return run(command(SCRIPTS.resolve("cluster.sh"), arguments), NodeClasses.environment(), data, seconds);
     }
 
-    Run run(String script, String arguments) throws IOException, InterruptedException {
+    public Run run(String script, String arguments) throws IOException, InterruptedException {
         return run(SCRIPTS.resolve(script), arguments, NodeClasses.environment());
     }
 
-    Run run(Path script, String arguments, Map<String, String> environment) throws IOException, InterruptedException {
+    public Run run(Path script, String arguments, Map<String, String> environment)
+            throws IOException, InterruptedException {
         return run(command(script, arguments), environment, data, 180);
     }
 
@@ -112,7 +113,7 @@ final class ProcessCluster implements AutoCloseable {
         return command;
     }
 
-    static Run run(List<String> command, Map<String, String> environment, Path data, int seconds)
+    public static Run run(List<String> command, Map<String, String> environment, Path data, int seconds)
             throws IOException, InterruptedException {
         File output = File.createTempFile("command", ".out", data.toFile());
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -141,7 +142,7 @@ final class ProcessCluster implements AutoCloseable {
                 .until(() -> describe().isr().size() == 3);
     }
 
-    int leader() throws Exception {
+    public int leader() throws Exception {
         return describe().leader().id();
     }
 
@@ -156,15 +157,15 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    String bootstrap() {
+    public String bootstrap() {
         return bootstrap;
     }
 
-    Admin admin() {
+    public Admin admin() {
         return Admin.create(Map.of("bootstrap.servers", bootstrap));
     }
 
-    KafkaProducer<String, String> producer() {
+    public KafkaProducer<String, String> producer() {
         Properties properties = new Properties();
         properties.put("bootstrap.servers", bootstrap);
         properties.put("acks", "all");
@@ -174,7 +175,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Returns all records of the topic's only partition by offset. */
-    Map<Long, String> read() {
+    public Map<Long, String> read() {
         Map<Long, String> read = new HashMap<>();
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", bootstrap), new StringDeserializer(), new StringDeserializer())) {
@@ -191,7 +192,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Returns the lines of the default inventory with free ports. */
-    static List<String> onFreePorts() throws IOException {
+    public static List<String> onFreePorts() throws IOException {
         List<Integer> ports = new ArrayList<>(FreePorts.next(6));
         List<String> lines = new ArrayList<>();
         for (String line : Files.readAllLines(SCRIPTS.resolve("../config/local-3x3.conf"))) {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /** A Prometheus that scrapes nodes on this machine and evaluates alerts, each second. */
-final class Prometheus implements AutoCloseable {
+public final class Prometheus implements AutoCloseable {
     private static final String FIRING = "ALERTS{alertstate=\"firing\"}";
 
     private final Process process;
@@ -36,7 +36,7 @@ final class Prometheus implements AutoCloseable {
     }
 
     /** @param targets ports of the nodes, which are the job "tidemark" */
-    static Prometheus start(Path folder, List<Integer> targets, List<Path> rules)
+    public static Prometheus start(Path folder, List<Integer> targets, List<Path> rules)
             throws IOException, InterruptedException {
         String program = TestSoftware.PROMETHEUS.program("prometheus");
         String config = """

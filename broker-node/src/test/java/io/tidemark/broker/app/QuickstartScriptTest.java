@@ -3,7 +3,9 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.app.ProcessCluster.Run;
+import io.tidemark.console.ConsoleClient;
 import io.tidemark.docs.Page;
+import io.tidemark.docs.ScratchTree;
 import io.tidemark.quorum.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Reads the pages of health ports for tests. */
-final class Scrape {
+public final class Scrape {
     private Scrape() {}
 
-    static HttpProbe.Reply get(int port, String path) {
+    public static HttpProbe.Reply get(int port, String path) {
         try {
             return HttpProbe.ask(List.of(new QuorumVoter(0, "127.0.0.1", port)), path)
                     .get(0);
@@ -20,7 +20,7 @@ final class Scrape {
     }
 
     /** Returns the values by name and labels, as written in the text. */
-    static Map<String, Double> metrics(int port) {
+    public static Map<String, Double> metrics(int port) {
         Map<String, Double> values = new TreeMap<>();
         get(port, "/metrics")
                 .body()

@@ -11,7 +11,7 @@ import java.util.Map;
 import javax.net.ssl.SSLSocket;
 
 /** The certificate files of one server on this machine, and clients that trust it. */
-final class TlsFiles {
+public final class TlsFiles {
     static final TestIssuer SERVERS = new TestIssuer("servers");
     static final TestIssuer CLIENTS = new TestIssuer("clients");
 
@@ -23,7 +23,7 @@ final class TlsFiles {
     private final Path directory;
     private final Path clientTrust;
 
-    TlsFiles(Path directory) throws IOException {
+    public TlsFiles(Path directory) throws IOException {
         this.directory = directory;
         key = SERVERS.issue("broker-1", "127.0.0.1").writePem(directory.resolve("server.pem"));
         trust = SERVERS.writePem(directory.resolve("trust.pem"), CLIENTS);
@@ -31,7 +31,7 @@ final class TlsFiles {
     }
 
     /** @param more keys and values in turns */
-    Map<String, String> server(String... more) {
+    public Map<String, String> server(String... more) {
         Map<String, String> keys = TestIssuer.keys(OneListener.PREFIX, key, trust);
         keys.put("ssl.reload.interval.ms", "20");
         for (int i = 0; i < more.length; i += 2) {
@@ -56,7 +56,7 @@ final class TlsFiles {
         return socket;
     }
 
-    RawClient connect(int port, Issued own) throws IOException {
+    public RawClient connect(int port, Issued own) throws IOException {
         return new RawClient(socket(port, own));
     }
 }

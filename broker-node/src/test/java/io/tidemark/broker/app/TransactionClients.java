@@ -21,32 +21,32 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Kafka's Java clients for tests of transactions. Closes all clients that it has made. */
-final class TransactionClients implements AutoCloseable {
+public final class TransactionClients implements AutoCloseable {
     private final BrokerCluster cluster;
     private final Admin admin;
     private final List<KafkaProducer<String, String>> producers = new ArrayList<>();
 
-    TransactionClients(BrokerCluster cluster) {
+    public TransactionClients(BrokerCluster cluster) {
         this.cluster = cluster;
         this.admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
     }
 
-    Admin admin() {
+    public Admin admin() {
         return admin;
     }
 
     /** Creates a topic, and waits until its leaders serve it. */
-    void create(NewTopic topic) throws Exception {
+    public void create(NewTopic topic) throws Exception {
         admin.createTopics(List.of(topic)).all().get();
         await().atMost(BrokerCluster.PATIENCE).ignoreExceptions().until(() -> read(topic.name()) != null);
     }
 
     /** Returns a producer after its {@code initTransactions}. */
-    KafkaProducer<String, String> producer(String id) {
+    public KafkaProducer<String, String> producer(String id) {
         return producer(id, 60_000);
     }
 
-    KafkaProducer<String, String> producer(String id, int timeoutMs) {
+    public KafkaProducer<String, String> producer(String id, int timeoutMs) {
         KafkaProducer<String, String> producer = new KafkaProducer<>(
                 Map.of(
                         "bootstrap.servers",
@@ -77,7 +77,7 @@ final class TransactionClients implements AutoCloseable {
         }
     }
 
-    KafkaConsumer<String, String> consumer(Map<String, Object> own) {
+    public KafkaConsumer<String, String> consumer(Map<String, Object> own) {
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "bootstrap.servers",
                 cluster.bootstrap(),
@@ -92,7 +92,7 @@ final class TransactionClients implements AutoCloseable {
     }
 
     /** Returns the values that read_committed sees now, partition after partition. */
-    List<String> read(String topic) {
+    public List<String> read(String topic) {
         try (KafkaConsumer<String, String> consumer = consumer(Map.of())) {
             List<String> values = new ArrayList<>();
             for (int number = 0;

@@ -4,11 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
+import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.config.DiskConfig;
+import io.tidemark.console.ConsoleClient;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.node.OwnAdmin;
 import io.tidemark.released.Release;
+import io.tidemark.released.Upgrade;
+import io.tidemark.released.UpgradeDisks;
+import io.tidemark.released.UpgradeErasure;
+import io.tidemark.released.UpgradeLoad;
+import io.tidemark.released.UpgradeUsers;
 import io.tidemark.tls.Certificates;
 import java.io.IOException;
 import java.net.http.HttpClient;

@@ -1,0 +1,126 @@
+package io.tidemark.cli.balance;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.tidemark.cli.common.ClientCommand;
+import io.tidemark.cli.common.Cluster;
+import io.tidemark.cli.common.Failure;
+import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.cli.common.Progress;
+import io.tidemark.cli.common.Table;
+import io.tidemark.cli.common.Text;
+import io.tidemark.model.metadata.BalanceReport;
+import io.tidemark.model.metadata.OwnResource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.errors.RetriableException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Runs {@code tidemark retire}: has the balancer move all replicas off a broker, or cancels that. With {@code --wait}
+ * it polls until the broker is empty and stopped, and then unregisters it.
+ */
+@Command(name = "retire", description = "Moves all replicas away from a broker.")
+public final class Retire extends ClientCommand {
+    /** The interval between polls. */
+    private static final Duration LOOK = Duration.ofSeconds(1);
+
+    @Parameters(index = "0", paramLabel = "BROKER", description = "its id")
+    private int id;
+
+    @Option(
+            names = "--wait",
+            description =
+                    "waits until it is empty and stopped, and unregisters it; stops a broker of an inventory, and comments out its line")
+    private boolean await;
+
+    @Option(names = "--cancel", description = "ends the retirement")
+    private boolean cancel;
+
+    /** The notes that were already printed, without their digits. */
+    private final Set<String> told = new HashSet<>();
+    /** The text of the progress line, which a timer thread reads. */
+    private volatile String state = "";
+
+    @Override
+    protected void checkUsage() {
+        if (await && cancel) {
+            throw Failure.ofUsage("--wait and --cancel exclude each other");
+        }
+    }
+
+    @Override
+    protected void run(Cluster cluster) throws IOException {
+        OwnCalls calls = new OwnCalls(cluster);
+        BalanceReport before = calls.balance();
+        calls.order(OwnResource.BALANCE, cancel ? OwnResource.KEEP : OwnResource.RETIRE, id);
+        if (!await) {
+            print(
+                    Table.object("broker", id, "state", cancel ? "staying" : "retiring"),
+                    List.of("broker " + id
+                            + (cancel
+                                    ? " stays"
+                                    : " retires; 'tidemark balance' shows the progress, and 'tidemark retire " + id
+                                            + " --wait' finishes it")));
+            return;
+        }
+        // The launcher stops a broker of an inventory between two runs of this command.
+        boolean stoppedForUs = terminal.variable("TIDEMARK_UNTIL_EMPTY") != null;
+        own(before)
+                .filter(broker -> broker.replicas() > 0)
+                .ifPresent(broker -> terminal.note("broker " + id + " gives away "
+                        + Text.count(broker.replicas(), "replica") + "; that goes on after Ctrl-C"));
+        try (Progress progress = new Progress(terminal, true, () -> state)) {
+            while (!isDone(calls, stoppedForUs)) {
+                Uninterruptibles.sleepUninterruptibly(LOOK);
+            }
+        }
+        if (!stoppedForUs) {
+            cluster.await(cluster.admin.unregisterBroker(id).all());
+            print(
+                    Table.object("broker", id, "state", "retired"),
+                    List.of("broker " + id + " is retired and unregistered"));
+        }
+    }
+
+    private Optional<BalanceReport.Broker> own(BalanceReport report) {
+        return report.brokers().stream().filter(broker -> broker.id() == id).findFirst();
+    }
+
+    private boolean isDone(OwnCalls calls, boolean mayRun) throws IOException {
+        BalanceReport report;
+        try {
+            report = calls.balance();
+        } catch (RetriableException e) {
+            tell("the cluster does not answer; still waiting");
+            return false;
+        }
+        BalanceReport.Broker broker = own(report)
+                .filter(BalanceReport.Broker::retiring)
+                .orElseThrow(() ->
+                        new Failure("broker " + id + " no longer retires: somebody has cancelled or finished that"));
+        state = Text.count(broker.replicas(), "replica") + " left; " + BalanceText.summary(report);
+        if (broker.replicas() > 0) {
+            report.obstacles().stream()
+                    .filter(obstacle -> !obstacle.contains("evened out"))
+                    .forEach(this::tell);
+            return false;
+        } else if (broker.present() && !mayRun) {
+            tell("broker " + id + " is empty; stop it now, so that it can be unregistered");
+            return false;
+        }
+        return true;
+    }
+
+    /** Says each sentence once, whatever its numbers are. */
+    private void tell(String sentence) {
+        if (told.add(sentence.replaceAll("\\d+", ""))) {
+            terminal.note(sentence);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.tidemark.cli.common;
+
+import io.tidemark.config.SavedText;
+import io.tidemark.model.codec.Json;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The base class of the commands that act as a client of a cluster. It takes the address and the login from options,
+ * environment or inventory, connects, and passes the {@link Cluster} to the subclass. Results are printed as text, or
+ * as JSON with {@code --json}.
+ */
+public abstract class ClientCommand implements Callable<Integer> {
+    private static final String LOCAL = "127.0.0.1:9092";
+
+    @Option(
+            names = {"-b", "--bootstrap-server"},
+            paramLabel = "HOST:PORT",
+            description = "the cluster; else TIDEMARK_BOOTSTRAP, else that of the inventory, else " + LOCAL)
+    private String bootstrap;
+
+    @Option(
+            names = "--command-config",
+            paramLabel = "FILE",
+            description = "properties of a Java client, for TLS and the login; else TIDEMARK_COMMAND_CONFIG")
+    private String file;
+
+    @Option(
+            names = {"-X", "--property"},
+            paramLabel = "KEY=VALUE",
+            description = "one such property")
+    private List<String> properties = new ArrayList<>();
+
+    // The launcher reads these two, and passes what it finds in the variables TIDEMARK_FOUND_*.
+    @Option(
+            names = "--inventory",
+            paramLabel = "FILE",
+            description = "the cluster of this inventory; else TIDEMARK_INVENTORY")
+    private String inventory;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "the inventory's data directory, if that is not data/NAME")
+    private String data;
+
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "longest wait for the cluster (30)")
+    private int timeoutSeconds = 30;
+
+    @Option(names = "--json", description = "JSON in place of text")
+    protected boolean json;
+
+    @Spec
+    private CommandSpec spec;
+
+    protected Terminal terminal;
+
+    /** Throws {@link Failure#ofUsage} if the arguments cannot work on any cluster. */
+    protected void checkUsage() {}
+
+    /** Returns this command's defaults for the client's properties. The user's properties take precedence. */
+    protected Map<String, String> defaults() {
+        return Map.of();
+    }
+
+    protected abstract void run(Cluster cluster) throws IOException;
+
+    @Override
+    public final Integer call() throws IOException {
+        terminal = Terminal.of(spec);
+        if (timeoutSeconds < 1 || timeoutSeconds > 86_400) {
+            throw Failure.ofUsage("--timeout needs 1 to 86400 seconds");
+        }
+        checkUsage();
+        try (Cluster cluster = Cluster.connect(settings(), Duration.ofSeconds(timeoutSeconds), terminal)) {
+            run(cluster);
+        }
+        return 0;
+    }
+
+    private Map<String, String> settings() throws IOException {
+        String login = file != null ? file : terminal.variable("TIDEMARK_COMMAND_CONFIG");
+        Map<String, String> settings = new HashMap<>(read(login));
+        properties.stream().map(Text::pair).forEach(pair -> settings.put(pair.getKey(), pair.getValue()));
+        String servers = LOCAL;
+        String source = "the default";
+        if (bootstrap != null) {
+            servers = bootstrap;
+            source = "-b";
+        } else if (inventory == null && data == null && terminal.variable("TIDEMARK_BOOTSTRAP") != null) {
+            servers = terminal.variable("TIDEMARK_BOOTSTRAP");
+            source = "TIDEMARK_BOOTSTRAP";
+        } else if (inventory == null && data == null && settings.containsKey(Cluster.SERVERS)) {
+            servers = settings.get(Cluster.SERVERS);
+            source = Cluster.SERVERS;
+        } else if (terminal.variable("TIDEMARK_FOUND_BOOTSTRAP") != null) {
+            servers = terminal.variable("TIDEMARK_FOUND_BOOTSTRAP");
+            source = "inventory " + terminal.variable("TIDEMARK_FOUND_INVENTORY");
+            // The administrator's password goes to no other cluster than its own.
+            read(login == null ? terminal.variable("TIDEMARK_FOUND_LOGIN") : null)
+                    .forEach(settings::putIfAbsent);
+        }
+        if (terminal.variable("TIDEMARK_NAMED") == null) {
+            terminal.note("cluster " + servers + " (" + source + ")");
+        }
+        defaults().forEach(settings::putIfAbsent);
+        settings.put(Cluster.SERVERS, servers);
+        return settings;
+    }
+
+    private static Map<String, String> read(String file) throws IOException {
+        return file == null ? Map.of() : SavedText.withHome(SavedText.properties(Path.of(file)));
+    }
+
+    protected void print(Table table) {
+        print(table.rows(), table.lines());
+    }
+
+    /** Prints the result in one of its two forms. */
+    protected void print(Object asJson, List<String> asText) {
+        if (json) {
+            terminal.out().println(Json.of(asJson));
+        } else {
+            asText.forEach(line -> terminal.out().println(Text.printable(line)));
+        }
+    }
+
+    /** Prints the names that were deleted, and then fails with the reasons of the others. */
+    protected void printDeleted(Cluster cluster, Map<String, KafkaFuture<Void>> answers) {
+        List<String> deleted = new ArrayList<>();
+        List<String> refused = new ArrayList<>();
+        new TreeMap<>(answers).forEach((name, answer) -> {
+            try {
+                cluster.await(answer);
+                deleted.add(name);
+            } catch (KafkaException e) {
+                refused.add("cannot delete " + name + ": " + Failure.describe(e));
+            }
+        });
+        print(
+                Table.object("deleted", deleted),
+                deleted.stream().map(name -> "deleted " + name).toList());
+        if (!refused.isEmpty()) {
+            throw new Failure(String.join(". ", refused));
+        }
+    }
+}

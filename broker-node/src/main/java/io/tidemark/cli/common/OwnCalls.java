@@ -1,0 +1,86 @@
+package io.tidemark.cli.common;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.tidemark.model.metadata.BalanceReport;
+import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.model.metadata.OwnResource.DeletedTopic;
+import io.tidemark.node.OwnAdmin;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.OperationNotAttemptedException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+
+/**
+ * Makes the calls that Kafka's admin API lacks: those for restorable deleted topics and for the balancer. They travel
+ * as config requests for reserved names ({@link OwnResource}). An order is an action, such as a restore, that is sent
+ * as a config change. All calls block.
+ */
+public record OwnCalls(Cluster cluster) {
+    public static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    /** Returns the restorable topics, newest first; none if the cluster cannot restore topics. */
+    public List<DeletedTopic> deleted() throws IOException {
+        return read(OwnResource.DELETED, DeletedTopic[].class).map(List::of).orElse(List.of());
+    }
+
+    /** Returns the deleted topics with that name or id; at least one. */
+    public List<DeletedTopic> deleted(String nameOrId) throws IOException {
+        List<DeletedTopic> found = deleted().stream()
+                .filter(topic -> topic.name().equals(nameOrId) || topic.id().equals(nameOrId))
+                .toList();
+        if (found.isEmpty()) {
+            throw new Failure("the cluster keeps no deleted topic " + nameOrId
+                    + "; 'topic deleted' lists those that it keeps for " + Deletion.RETENTION);
+        }
+        return found;
+    }
+
+    public BalanceReport balance() throws IOException {
+        return read(OwnResource.BALANCE, BalanceReport.class)
+                .orElseThrow(() -> new Failure("this cluster has no balancer: it runs Kafka, or an earlier Tidemark"));
+    }
+
+    private <T> Optional<T> read(String resource, Class<T> type) throws IOException {
+        try {
+            String text = cluster.await(new OwnAdmin(cluster.admin).describe(resource));
+            return Optional.of(JSON.readValue(text, type));
+        } catch (InvalidTopicException | TopicAuthorizationException takenForATopic) {
+            return Optional.empty();
+        }
+    }
+
+    public void order(String resource, String verb, Object value) {
+        cluster.await(new OwnAdmin(cluster.admin).order(resource, verb, value));
+    }
+
+    public void set(String key, Object value) {
+        cluster.await(new OwnAdmin(cluster.admin).setForCluster(key, value));
+    }
+
+    /** Erases a topic that was deleted a moment ago. The broker that is asked may not know of that yet. */
+    public void purgeIfKept(Uuid id) throws IOException {
+        long deadline = System.nanoTime() + cluster.timeout.toNanos();
+        while (read(OwnResource.DELETED, DeletedTopic[].class).isPresent()) {
+            try {
+                order(OwnResource.DELETED, OwnResource.PURGE, id);
+                return;
+            } catch (UnknownTopicIdException erasedAlready) {
+                return;
+            } catch (OperationNotAttemptedException e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
+            }
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.tidemark.cli.group;
+
+import io.tidemark.cli.common.ClientCommand;
+import io.tidemark.cli.common.Cluster;
+import io.tidemark.cli.common.Confirmation;
+import io.tidemark.cli.common.Group;
+import io.tidemark.cli.common.Text;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.KafkaFuture;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Runs {@code tidemark group delete}: deletes groups and their offsets, unless one of them has members. */
+@Command(name = "delete", description = "Deletes groups that have no members, with their offsets.")
+final class GroupDelete extends ClientCommand {
+    @Parameters(arity = "1..*", paramLabel = "GROUP", description = "names, not patterns")
+    private Set<String> names;
+
+    @Mixin
+    private Confirmation confirmation;
+
+    @Override
+    protected void run(Cluster cluster) throws IOException {
+        List<Group> groups =
+                names.stream().map(name -> Group.named(cluster, name)).toList();
+        groups.forEach(Group::requireNoMembers);
+        confirmation.require(
+                terminal,
+                groups.stream()
+                        .map(group -> "this deletes " + group.name() + ": "
+                                + Text.count(group.offsets().size(), "offset") + " in " + group.topics())
+                        .toList());
+        Map<String, KafkaFuture<Void>> answers = new HashMap<>();
+        for (Group group : groups) {
+            answers.put(
+                    group.name(),
+                    new OffsetSteps(cluster, terminal, group.name())
+                            .delete(
+                                    group.isShareGroup()
+                                            ? Set.of()
+                                            : group.offsets().keySet()));
+        }
+        printDeleted(cluster, answers);
+    }
+}

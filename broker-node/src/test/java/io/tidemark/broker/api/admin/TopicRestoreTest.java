@@ -1,0 +1,287 @@
+package io.tidemark.broker.api.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.broker.app.GroupClients;
+import io.tidemark.broker.coordinator.share.QueueClients;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.HiddenName;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.node.KafkaIds;
+import io.tidemark.node.OwnAdmin;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A deleted topic is invisible to clients, and a restore brings back its records and offsets (R7.84 to R7.88). The
+ * tests use real brokers and Kafka's clients.
+ */
+@Tag("cluster")
+class TopicRestoreTest {
+    private static BrokerCluster cluster;
+    private static Admin admin;
+    private static QueueClients clients;
+
+    @BeforeAll
+    static void start(@TempDir Path root) {
+        cluster = new BrokerCluster(
+                root, 1, 3, Map.of("offsets.topic.num.partitions", "3", "transaction.state.log.num.partitions", "3"));
+        admin = GroupClients.admin(cluster);
+        clients = new QueueClients(admin, Map.of("bootstrap.servers", cluster.bootstrap()));
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        cluster.close();
+        assertThat(cluster.fatal()).isEmpty();
+    }
+
+    private static TopicId filled(String topic, int records) throws Exception {
+        GroupClients.createTopic(cluster, topic, 1, 3);
+        GroupClients.produce(cluster, topic, 1, 0, records);
+        return cluster.image().topic(topic).id();
+    }
+
+    private static void delete(String topic) throws Exception {
+        admin.deleteTopics(List.of(topic)).all().get();
+        cluster.awaitSameMetadata();
+    }
+
+    private static void restore(TopicId id, String name) throws Exception {
+        new OwnAdmin(admin)
+                .order(OwnResource.DELETED, OwnResource.REPLACE, id + " " + name)
+                .get();
+        cluster.awaitSameMetadata();
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> at(String topic, long offset) {
+        return Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset, "note"));
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> offsets(String group) throws Exception {
+        return admin.listConsumerGroupOffsets(group)
+                .partitionsToOffsetAndMetadata()
+                .get();
+    }
+
+    /** A request that names the partition reads the stored state, also if the group's coordinator knows of none. */
+    private static SharePartitionOffsetInfo shareState(String queue) throws Exception {
+        TopicPartition partition = new TopicPartition(queue, 0);
+        return admin.listShareGroupOffsets(
+                        Map.of(queue, new ListShareGroupOffsetsSpec().topicPartitions(List.of(partition))))
+                .partitionsToOffsetInfo(queue)
+                .get()
+                .get(partition);
+    }
+
+    private static List<String> read(String topic, int count) {
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                Map.of(
+                        "bootstrap.servers",
+                        cluster.bootstrap(),
+                        "isolation.level",
+                        "read_committed",
+                        "auto.offset.reset",
+                        "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.assign(at(topic, 0).keySet());
+            List<String> values = new ArrayList<>();
+            Awaitility.await().pollInSameThread().atMost(BrokerCluster.PATIENCE).until(() -> {
+                consumer.poll(QueueClients.POLL).forEach(record -> values.add(record.value()));
+                return values.size() >= count;
+            });
+            return values;
+        }
+    }
+
+    private static void awaitFolder(String topic, boolean there) {
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(List.of(1, 2, 3))
+                        .allMatch(id -> Files.exists(cluster.directory(id).resolve(topic + "-0")) == there));
+    }
+
+    @SuppressWarnings("removal")
+    private static void sendOffset(KafkaProducer<String, String> producer, String topic, long offset) {
+        producer.beginTransaction();
+        producer.sendOffsetsToTransaction(at(topic, offset), new ConsumerGroupMetadata(topic));
+    }
+
+    @Test
+    void topicAndItsNewcomerKeepTheirOwnRecordsAndOffsets() throws Exception {
+        String name = "n".repeat(249);
+        TopicId old = filled(name, 10);
+        admin.alterConsumerGroupOffsets("g", at(name, 7)).all().get();
+        admin.deleteRecords(Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(2)))
+                .all()
+                .get();
+        delete(name);
+        assertThat(offsets("g")).isEmpty();
+        TopicId newcomer = filled(name, 3);
+        assertThat(offsets("g")).isEmpty();
+        admin.alterConsumerGroupOffsets("g", at(name, 1)).all().get();
+        cluster.killAndAwaitFence(3);
+
+        restore(old, name);
+        assertThat(offsets("g")).isEqualTo(at(name, 7));
+        restore(newcomer, "second");
+        cluster.start(3);
+        awaitFolder("second", true);
+        cluster.awaitIsr(name, 0, 3);
+        assertThat(read(name, 8)).isEqualTo(QueueClients.numbers(2, 10));
+        assertThat(read("second", 3)).isEqualTo(QueueClients.numbers(0, 3));
+        admin.deleteConsumerGroupOffsets("g", at(name, 0).keySet()).all().get();
+        assertThat(offsets("g")).isEqualTo(at("second", 1));
+        admin.deleteConsumerGroups(List.of("g")).all().get();
+        assertThat(offsets("g")).isEmpty();
+    }
+
+    @Test
+    void clientsSeeNoTraceAndAPurgeLeavesNone() throws Exception {
+        TopicId id = filled("secret", 1);
+        String hidden = HiddenName.of(id);
+        delete("secret");
+        awaitFolder(hidden, true);
+        assertThat(admin.listTopics().names().get()).doesNotContain("secret", hidden);
+        assertThat(admin.describeLogDirs(List.of(1)).allDescriptions().get().toString())
+                .doesNotContain("secret", hidden);
+        TopicCollection byId = TopicCollection.ofTopicIds(List.of(KafkaIds.uuid(id)));
+        assertThatThrownBy(admin.describeTopics(byId).allTopicIds()::get)
+                .hasCauseInstanceOf(UnknownTopicIdException.class);
+        assertThatThrownBy(admin.deleteTopics(byId).all()::get).hasCauseInstanceOf(UnknownTopicIdException.class);
+        assertThatThrownBy(() -> read(hidden, 1)).isInstanceOf(InvalidTopicException.class);
+        new OwnAdmin(admin).order(OwnResource.DELETED, OwnResource.PURGE, id).get();
+        awaitFolder(hidden, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void openTransactionEndsAsDecided(boolean commit) throws Exception {
+        String topic = "open-" + commit;
+        TopicId id = filled(topic, 1);
+        admin.alterConsumerGroupOffsets(topic, at(topic, 0)).all().get();
+        try (KafkaProducer<String, String> producer = clients.producer(Map.of("transactional.id", topic))) {
+            producer.initTransactions();
+            sendOffset(producer, topic, 1);
+            producer.send(new ProducerRecord<>(topic, "open")).get();
+            delete(topic);
+            if (commit) {
+                producer.commitTransaction();
+            } else {
+                producer.abortTransaction();
+            }
+        }
+        restore(id, topic + "2");
+        GroupClients.produce(cluster, topic + "2", 1, 1, 2);
+        assertThat(read(topic + "2", commit ? 3 : 2)).isEqualTo(commit ? List.of("0", "open", "1") : List.of("0", "1"));
+        assertThat(offsets(topic)).isEqualTo(at(topic + "2", commit ? 1 : 0));
+    }
+
+    @Test
+    void coordinatorThatMissedTheDeletionSavesTheOffsetsWhenItLoads() throws Exception {
+        TopicId id = filled("missed", 9);
+        admin.alterConsumerGroupOffsets("plain", at("missed", 3)).all().get();
+        try (KafkaProducer<String, String> producer = clients.producer(Map.of("transactional.id", "missed"))) {
+            producer.initTransactions();
+            sendOffset(producer, "missed", 4);
+            producer.commitTransaction();
+            sendOffset(producer, "missed", 8);
+            producer.abortTransaction();
+        }
+        List.of(1, 2, 3).forEach(cluster::stop);
+        cluster.quorum().order(new QuorumCommand.DeleteTopics(List.of(new QuorumCommand.TopicRef("", id)), ""));
+        List.of(3, 2, 1).forEach(cluster::start);
+        restore(id, "found");
+        assertThat(offsets("plain")).isEqualTo(at("found", 3));
+        assertThat(offsets("missed")).isEqualTo(at("found", 4));
+    }
+
+    @Test
+    void shareGroupGoesOnWhereItWas() throws Exception {
+        TopicId id = filled("jobs", 5);
+        clients.seek("jobs", 0);
+        clients.workOff("jobs", 5);
+        clients.awaitStart("jobs", 5);
+        clients.write("jobs", List.of("waiting"));
+        delete("jobs");
+        Awaitility.await().until(() -> clients.stored("jobs") == null);
+        restore(id, "jobs");
+        assertThat(QueueClients.values(clients.workOff("jobs", 1))).containsExactly("waiting");
+    }
+
+    /** Q2.9. Until a member joins, the group's coordinator does not know a restored topic either. */
+    @ParameterizedTest
+    @ValueSource(strings = {"group-while-hidden", "group-after-restore", "offsets-after-restore"})
+    void deletedShareGroupStartsAnew(String queue) throws Exception {
+        TopicId id = filled(queue, 5);
+        clients.seek(queue, 3);
+        delete(queue);
+        Awaitility.await().until(() -> clients.stored(queue) == null);
+        if (queue.endsWith("after-restore")) {
+            restore(id, queue);
+        }
+        if (queue.startsWith("group")) {
+            admin.deleteShareGroups(List.of(queue)).all().get();
+        } else {
+            admin.deleteShareGroupOffsets(queue, Set.of(queue)).all().get();
+        }
+        if (queue.endsWith("while-hidden")) {
+            restore(id, queue);
+        }
+        assertThat(shareState(queue)).isNull();
+    }
+
+    @Test
+    void shareGroupWithAMemberIsNotDeletedAndKeepsItsState() throws Exception {
+        TopicId id = filled("busy", 5);
+        clients.seek("busy", 3);
+        delete("busy");
+        try (KafkaShareConsumer<String, String> member = clients.member("busy", Map.of())) {
+            Awaitility.await()
+                    .pollInSameThread()
+                    .until(() -> member.poll(QueueClients.POLL).isEmpty()
+                            && !admin.describeShareGroups(List.of("busy"))
+                                    .all()
+                                    .get()
+                                    .get("busy")
+                                    .members()
+                                    .isEmpty());
+            assertThatThrownBy(admin.deleteShareGroups(List.of("busy")).all()::get)
+                    .hasCauseInstanceOf(GroupNotEmptyException.class);
+        }
+        restore(id, "busy");
+        assertThat(shareState("busy").startOffset()).isEqualTo(3);
+    }
+}

@@ -1,0 +1,144 @@
+package io.tidemark.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.broker.TestSoftware;
+import io.tidemark.broker.app.BrokerCluster;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WebDriverException;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+
+/** A headless Chromium at one console. Skips the calling test if Chromium or its driver is missing. */
+public final class Browser implements AutoCloseable {
+    final ChromeDriver driver;
+    private final String address;
+
+    public Browser(String address) throws IOException, InterruptedException {
+        this.address = address;
+        File driverProgram = new File(TestSoftware.BROWSER_DRIVER.program("chromedriver"));
+        ChromeOptions options = new ChromeOptions()
+                .setBinary(TestSoftware.browser())
+                .addArguments(
+                        "--headless",
+                        "--disable-gpu",
+                        "--disable-dev-shm-usage",
+                        "--disable-background-networking",
+                        "--disable-component-update",
+                        "--hide-scrollbars",
+                        "--host-resolver-rules=MAP rebound.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
+        if (System.getProperty("user.name").equals("root")) {
+            options.addArguments("--no-sandbox");
+        }
+        options.setAcceptInsecureCerts(true);
+        driver = new ChromeDriver(
+                new ChromeDriverService.Builder()
+                        .usingDriverExecutable(driverProgram)
+                        .build(),
+                options);
+        look(1280, "light");
+    }
+
+    void look(int width, String scheme) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
+        driver.executeCdpCommand(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+    }
+
+    Browser open(String view) {
+        driver.get(address + "#/" + view);
+        return this;
+    }
+
+    /** Waits until the page has loaded, and shows these texts. */
+    Browser shows(String... texts) {
+        return showsIn("body", texts);
+    }
+
+    Browser showsIn(String selector, String... texts) {
+        return eventually(() -> {
+            assertThat(text(selector)).contains(texts);
+            assertThat(driver.findElements(By.cssSelector(".loading, [aria-busy=true]")))
+                    .isEmpty();
+        });
+    }
+
+    String text(String selector) {
+        return (String) driver.executeScript("return document.querySelector(arguments[0])?.innerText ?? ''", selector);
+    }
+
+    /** Clicks the link or the button with that text; in the dialog if one is open. */
+    Browser click(String text) {
+        return click(By.xpath("//*[self::a or self::button][not(@disabled)][normalize-space()='" + text
+                + "'][ancestor::dialog or not(//dialog)]"));
+    }
+
+    Browser click(By element) {
+        return eventually(() -> driver.findElement(element).click());
+    }
+
+    /** Replaces the text of a field; in the dialog if one is open. */
+    Browser type(String field, String text) {
+        return eventually(
+                () -> driver.findElement(By.xpath("//*[@name='" + field + "'][ancestor::dialog or not(//dialog)]"))
+                        .sendKeys(Keys.chord(Keys.CONTROL, "a"), text));
+    }
+
+    Browser press(CharSequence... keys) {
+        new Actions(driver).sendKeys(keys).perform();
+        return this;
+    }
+
+    Browser eventually(ThrowingRunnable step) {
+        Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(BrokerCluster.PATIENCE)
+                .pollInSameThread()
+                .untilAsserted(() -> {
+                    try {
+                        step.run();
+                    } catch (WebDriverException e) {
+                        throw new AssertionError(
+                                e.getRawMessage() + " in: " + text("body").replace('\n', ' '));
+                    }
+                });
+        return this;
+    }
+
+    void picture(String name) throws IOException {
+        Files.write(
+                Files.createDirectories(Path.of("target", "console")).resolve(name + ".png"),
+                driver.getScreenshotAs(OutputType.BYTES));
+    }
+
+    /** Returns the errors of scripts and of the content security policy since the last call. */
+    List<String> errors() {
+        return driver.manage().logs().get("browser").getAll().stream()
+                .map(LogEntry::getMessage)
+                .filter(line -> !line.contains("Failed to load resource"))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        driver.quit();
+    }
+}

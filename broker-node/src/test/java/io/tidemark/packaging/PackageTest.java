@@ -1,0 +1,29 @@
+package io.tidemark.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.broker.TestSoftware;
+import io.tidemark.broker.app.ProcessCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The unpacked package does the main job by itself. Run it with {@code .ci/run --only PackageTest}, which builds the jars. */
+@Tag("long")
+class PackageTest {
+    @Test
+    void mainJobWorksInAFolderWithASpace(@TempDir Path folder) throws Exception {
+        TestSoftware.require(TestSoftware.SHELLS);
+        Path tarball = Packages.pack(folder.resolve("package.tar.gz"));
+        assertThat(Files.size(tarball)).isLessThanOrEqualTo(100_000_000);
+        Packages.test(
+                folder,
+                List.of(),
+                "unpacked.sh",
+                tarball,
+                Files.write(folder.resolve("free.conf"), ProcessCluster.onFreePorts()));
+    }
+}
