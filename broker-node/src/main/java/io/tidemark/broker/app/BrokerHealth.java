@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +69,7 @@ final class BrokerHealth {
     private volatile Supplier<String> state = () -> "recovering";
     private volatile Supplier<Map<String, Integer>> connections = Map::of;
     private final List<Supplier<List<String>>> loadProblems = new CopyOnWriteArrayList<>();
+    private final List<Supplier<List<String>>> warnings = new CopyOnWriteArrayList<>();
 
     private BrokerHealth(BrokerConfig config, HealthServer server, boolean owned) {
         this.config = config;
@@ -119,6 +121,22 @@ final class BrokerHealth {
         if (server != null) {
             server.problems(lines);
         }
+    }
+
+    /** Adds lines to {@code /warnings}. The console shows them also if there is no health port. */
+    void warnsOf(Supplier<List<String>> lines) {
+        warnings.add(lines);
+    }
+
+    /** Returns that page of warnings with the lines of {@link #warnsOf} before its own. */
+    Page withWarningsOfParts(Page page) {
+        return query -> Page.Answer.text(
+                200,
+                warnings.stream()
+                                .flatMap(lines -> lines.get().stream())
+                                .map(line -> line + "\n")
+                                .collect(Collectors.joining())
+                        + page.answer(query).body());
     }
 
     /** Reports the number of open connections of each listener. */

@@ -40,7 +40,7 @@ record PageWiring(BrokerContext broker, Partitions partitions, CoordinatorWatch 
         registry.questions().answer(WhyPage.QUESTION, wanted -> CompletableFuture.completedFuture(why.tell(wanted)));
         health.add(
                 "/warnings",
-                new WarningsPage(
+                health.withWarningsOfParts(new WarningsPage(
                         partitions,
                         new DiskPressure(partitions, broker.image()),
                         config.replication().lagTimeMaxMs(),
@@ -49,6 +49,6 @@ record PageWiring(BrokerContext broker, Partitions partitions, CoordinatorWatch 
                         health.clocks(),
                         health.machine(),
                         loop -> Stream.concat(coordinators.warnings(loop).stream(), queues.warnings(loop))
-                                .toList()));
+                                .toList())));
     }
 }

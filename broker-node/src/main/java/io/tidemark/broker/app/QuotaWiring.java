@@ -27,6 +27,7 @@ final class QuotaWiring implements Part {
     @Override
     public void register(Registry registry) {
         registry.health().add(quotas);
+        registry.health().warnsOf(quotas::warnings);
     }
 
     @Override

@@ -41,4 +41,9 @@ public interface Allowance {
     default AbstractResponse settle(AbstractResponse response) {
         return response;
     }
+
+    /** Names the quota that has throttled the request, such as "producer_byte_rate=1024 of client billing"; null if none has. */
+    default String heldBy() {
+        return null;
+    }
 }

@@ -22,6 +22,11 @@ final class Account {
     private volatile Limit limit;
     private volatile long usedMs;
 
+    /** Null until the first throttle. */
+    private HeldTime held;
+    /** The quota under which {@link #held} was counted. */
+    private Limit heldBy;
+
     Account(Limit limit, long now) {
         this.limit = limit;
         this.usedMs = now;
@@ -86,6 +91,20 @@ final class Account {
     /** Notes for the metrics that this quota has throttled a request or a connection. */
     synchronized void throttled(int ms, long now) {
         throttleTimes.record(limit.config(), ms, now);
+    }
+
+    /** Notes for the warnings that the holder has to wait from now on. A quota with a new value counts from zero. */
+    synchronized void hold(int ms, long now) {
+        if (held == null || !heldBy.name().equals(limit.name())) {
+            held = new HeldTime(now);
+            heldBy = limit;
+        }
+        held.hold(ms, now);
+    }
+
+    /** Returns null if the holder was never throttled. */
+    synchronized HeldClient held(Holder holder, long now) {
+        return held == null ? null : new HeldClient(holder, heldBy, held.lastMinuteMs(now));
     }
 
     synchronized void collect(Holder holder, MetricSink sink, long now) {

@@ -3,8 +3,10 @@ package io.tidemark.broker.net.quota;
 import io.tidemark.node.Complaints;
 import io.tidemark.node.MetricSink;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Keeps the accounts that were used in the last hour, in bounded memory (U5.9). Under a default entity the clients
@@ -68,5 +70,13 @@ final class Accounts {
     void collect(MetricSink sink, long now) {
         drop(EXPIRY_MS, now);
         accounts.forEach((key, account) -> account.collect(key.holder(), sink, now));
+    }
+
+    /** Drops the accounts that have expired, and returns the other holders that were ever throttled. */
+    Stream<HeldClient> held(long now) {
+        drop(EXPIRY_MS, now);
+        return accounts.entrySet().stream()
+                .map(entry -> entry.getValue().held(entry.getKey().holder(), now))
+                .filter(Objects::nonNull);
     }
 }

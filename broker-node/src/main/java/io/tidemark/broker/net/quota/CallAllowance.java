@@ -108,7 +108,11 @@ final class CallAllowance implements Allowance {
         } else if (call.header().apiKey() == ApiKeys.METADATA
                 || call.header().apiKey() == ApiKeys.STREAMS_GROUP_HEARTBEAT) {
             // No throttle: the connection also carries the client's records for topics that exist, or its heartbeats.
-            return volume.chargeIfAffordable((double) partitions, now()) == 0;
+            int refusedMs = volume.chargeIfAffordable((double) partitions, now());
+            if (refusedMs > 0) {
+                volume.hold(refusedMs, now());
+            }
+            return refusedMs == 0;
         } else if (knowsRefusal()) {
             return !throttle(volume, volume.chargeIfAffordable((double) partitions, now()));
         }
@@ -158,6 +162,11 @@ final class CallAllowance implements Allowance {
         return own;
     }
 
+    @Override
+    public synchronized String heldBy() {
+        return cause == null ? null : cause.limit().name();
+    }
+
     /** Charges the handler's time so far, and throttles the connection if its client has used too much time. */
     private void chargeTime() {
         if (time == null) {
@@ -177,7 +186,9 @@ final class CallAllowance implements Allowance {
         if (ms == 0) {
             return false;
         }
-        long until = now() + ms;
+        long now = now();
+        long until = now + ms;
+        account.hold(ms, now);
         if (cause == null || until > throttledUntil) {
             cause = account;
             throttleMs = ms;

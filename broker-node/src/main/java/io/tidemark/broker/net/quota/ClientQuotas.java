@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.QuotaEntity;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -107,6 +108,7 @@ public final class ClientQuotas implements MetricSource {
         int throttleMs = account.chargeIfAffordable(1, now);
         if (throttleMs > 0) {
             account.throttled(throttleMs, now);
+            account.hold(throttleMs, now);
         }
         return throttleMs;
     }
@@ -117,6 +119,16 @@ public final class ClientQuotas implements MetricSource {
         if (quotas != null) {
             quotas.accounts().collect(sink, millis(nanos));
         }
+    }
+
+    /** Returns the lines of {@code /warnings}. A line ends as soon as its quota is changed or removed. */
+    public List<String> warnings() {
+        InForce quotas = inForce;
+        return quotas == null
+                ? List.of()
+                : HeldClient.warnings(quotas.accounts()
+                        .held(millis(nanos))
+                        .filter(client -> quotas.limits().includes(client.limit())));
     }
 
     static long millis(LongSupplier nanos) {

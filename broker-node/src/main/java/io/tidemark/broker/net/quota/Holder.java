@@ -2,6 +2,7 @@ package io.tidemark.broker.net.quota;
 
 import com.google.common.hash.Hashing;
 import io.tidemark.model.metadata.QuotaEntity;
+import io.tidemark.model.metadata.Requester;
 import io.tidemark.node.MetricName;
 import java.util.Comparator;
 
@@ -40,14 +41,32 @@ record Holder(String user, String client, String ip) {
         return client == null ? ofUser : ofUser.with("client-id", client);
     }
 
+    /** Returns a text of one line, such as "user alice with client billing" or "the default user". */
+    String words() {
+        if (ip != null) {
+            return words("address", ip);
+        } else if (user == null) {
+            return words("client", client);
+        }
+        return words("user", user) + (client == null ? "" : " with " + words("client", client));
+    }
+
+    private static String words(String type, String name) {
+        return isDefault(name)
+                ? "the default " + type
+                : type + " " + (name.isEmpty() ? "\"\"" : Requester.printable(shortened(name)));
+    }
+
     private static boolean isDefault(String part) {
         return QuotaEntity.DEFAULT.equals(part);
     }
 
     private static String part(String ofEntity, String name) {
-        if (!isDefault(ofEntity)) {
-            return ofEntity;
-        } else if (name.length() <= LONGEST_NAME) {
+        return isDefault(ofEntity) ? shortened(name) : ofEntity;
+    }
+
+    private static String shortened(String name) {
+        if (name.length() <= LONGEST_NAME) {
             return name;
         }
         return name.substring(0, LONGEST_NAME - 20) + "-"

@@ -6,7 +6,9 @@ import io.tidemark.model.metadata.QuotaEntity;
 import java.net.InetAddress;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** Finds the quota that applies to a client (U5.2) or an address (U5.8), without allocating. Immutable. */
 final class Limits {
@@ -14,6 +16,8 @@ final class Limits {
     private final Map<QuotaKind, Map<String, Map<String, Limit>>> ofClients = new EnumMap<>(QuotaKind.class);
     /** The key null stands for the default entity. */
     private final Map<InetAddress, Limit> ofAddresses = new HashMap<>();
+
+    private final Set<String> names = new HashSet<>();
 
     Limits(Map<QuotaEntity, Map<String, Double>> quotas, QuotaWindows windows) {
         quotas.forEach((entity, values) -> {
@@ -30,6 +34,7 @@ final class Limits {
     }
 
     private void add(Limit limit) {
+        names.add(limit.name());
         Holder entity = limit.entity();
         if (entity.ip() == null) {
             ofClients
@@ -71,5 +76,10 @@ final class Limits {
     Limit find(InetAddress address) {
         Limit limit = ofAddresses.get(address);
         return limit != null ? limit : ofAddresses.get(null);
+    }
+
+    /** True if that quota is still set, with the same value. */
+    boolean includes(Limit limit) {
+        return names.contains(limit.name());
     }
 }

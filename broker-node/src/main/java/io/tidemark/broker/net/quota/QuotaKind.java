@@ -39,4 +39,15 @@ enum QuotaKind {
     boolean throttlesBriefly() {
         return this == REQUEST || this == CONNECTION;
     }
+
+    /** Says how a client can stay within such a quota. */
+    String remedy() {
+        return switch (this) {
+            case PRODUCE -> "let the client compress or write less";
+            case FETCH -> "let the client read less";
+            case REQUEST -> "let the client send fewer, larger requests";
+            case MUTATION -> "create and delete partitions more slowly";
+            case CONNECTION -> "let the client reuse its connections";
+        };
+    }
 }
