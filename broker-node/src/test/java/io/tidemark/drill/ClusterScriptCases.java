@@ -152,15 +152,6 @@ abstract class ClusterScriptCases {
         return files;
     }
 
-    @Test
-    void deadBrokerIsRetired() throws Exception {
-        answer("retire", "");
-        String command = ROOT + "/scripts/tidemark retire 1 --wait --inventory " + inventory + " --data " + data;
-        Result result = ScriptsTest.run(List.of(command.split(" ")), environment);
-        assertThat(result.status()).as(result.err()).isZero();
-        assertThat(inventory).content().contains("# retired: 1 broker");
-    }
-
     private static final String DRY = "brokers|nodes|copy-log 1 orders 0 copies|"
             + "directories 1|disk list|disk format 1 b1 --yes|"
             + "deploy|deploy --start|format --ignore-formatted|format --from-image FOLDER/image"

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
+import io.tidemark.cli.common.Inventory;
 import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Table;
@@ -23,7 +24,8 @@ import picocli.CommandLine.Parameters;
 
 /**
  * Runs {@code tidemark retire}: has the balancer move all replicas off a broker, or cancels that. With {@code --wait}
- * it polls until the broker is empty and stopped, and then unregisters it.
+ * it polls until the broker is empty and stopped, and then unregisters it. If an inventory lists the broker, the command
+ * stops it and takes it out of the inventory; otherwise the user stops it.
  */
 @Command(name = "retire", description = "Moves all replicas away from a broker.")
 public final class Retire extends ClientCommand {
@@ -69,22 +71,34 @@ public final class Retire extends ClientCommand {
                                             + " --wait' finishes it")));
             return;
         }
-        // The launcher stops a broker of an inventory between two runs of this command.
-        boolean stoppedForUs = terminal.variable("TIDEMARK_UNTIL_EMPTY") != null;
         own(before)
                 .filter(broker -> broker.replicas() > 0)
                 .ifPresent(broker -> terminal.note("broker " + id + " gives away "
                         + Text.count(broker.replicas(), "replica") + "; that goes on after Ctrl-C"));
+        waitUntilEmpty(calls, /* mayRun= */ true);
+        Optional<Inventory> inventory = inventory();
+        Optional<Inventory.Broker> listed =
+                inventory.isEmpty() ? Optional.empty() : inventory.get().broker(id);
+        if (listed.isPresent() && listed.get().running()) {
+            inventory.get().stop(listed.get());
+        }
+        // A broker on an unreachable machine may still run, so the controllers must miss it too.
+        waitUntilEmpty(calls, /* mayRun= */ false);
+        cluster.await(cluster.admin.unregisterBroker(id).all());
+        print(Table.object("broker", id, "state", "retired"), List.of("broker " + id + " is retired and unregistered"));
+        if (listed.isPresent()) {
+            inventory.get().markRetired(listed.get());
+            terminal.note("its line in " + inventory.get().file()
+                    + " is now a comment; disable its systemd unit if it has one");
+        }
+    }
+
+    /** Waits until the broker has no replicas and, unless it may run, until it has stopped. */
+    private void waitUntilEmpty(OwnCalls calls, boolean mayRun) throws IOException {
         try (Progress progress = new Progress(terminal, true, () -> state)) {
-            while (!isDone(calls, stoppedForUs)) {
+            while (!isDone(calls, mayRun)) {
                 Uninterruptibles.sleepUninterruptibly(LOOK);
             }
-        }
-        if (!stoppedForUs) {
-            cluster.await(cluster.admin.unregisterBroker(id).all());
-            print(
-                    Table.object("broker", id, "state", "retired"),
-                    List.of("broker " + id + " is retired and unregistered"));
         }
     }
 

@@ -1,14 +1,17 @@
 package io.tidemark.cli.common;
 
+import com.google.common.base.Splitter;
 import io.tidemark.config.SavedText;
 import io.tidemark.model.codec.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
@@ -67,6 +70,9 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     protected Terminal terminal;
 
+    /** The bootstrap servers that were chosen, with commas. */
+    private String servers;
+
     /** Throws {@link Failure#ofUsage} if the arguments cannot work on any cluster. */
     protected void checkUsage() {}
 
@@ -94,7 +100,7 @@ public abstract class ClientCommand implements Callable<Integer> {
         String login = file != null ? file : terminal.variable("TIDEMARK_COMMAND_CONFIG");
         Map<String, String> settings = new HashMap<>(read(login));
         properties.stream().map(Text::pair).forEach(pair -> settings.put(pair.getKey(), pair.getValue()));
-        String servers = LOCAL;
+        servers = LOCAL;
         String source = "the default";
         if (bootstrap != null) {
             servers = bootstrap;
@@ -118,6 +124,26 @@ public abstract class ClientCommand implements Callable<Integer> {
         defaults().forEach(settings::putIfAbsent);
         settings.put(Cluster.SERVERS, servers);
         return settings;
+    }
+
+    /**
+     * Returns the inventory that the launcher has found, if it lists one of the bootstrap servers. The client's properties
+     * can name another cluster, and a command for that one must not stop this inventory's nodes.
+     */
+    protected Optional<Inventory> inventory() {
+        String listed = terminal.variable("TIDEMARK_FOUND_BOOTSTRAP");
+        Splitter addresses = Splitter.on(',').trimResults();
+        if (listed == null || Collections.disjoint(addresses.splitToList(listed), addresses.splitToList(servers))) {
+            return Optional.empty();
+        }
+        List<String> script = new ArrayList<>(List.of(terminal.variable("TIDEMARK_FOUND_SCRIPT")));
+        if (inventory != null) {
+            script.addAll(List.of("--inventory", inventory));
+        }
+        if (data != null) {
+            script.addAll(List.of("--data", data));
+        }
+        return Optional.of(new Inventory(Path.of(terminal.variable("TIDEMARK_FOUND_INVENTORY")), script, terminal));
     }
 
     private static Map<String, String> read(String file) throws IOException {

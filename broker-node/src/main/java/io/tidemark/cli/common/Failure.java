@@ -19,7 +19,7 @@ public final class Failure extends RuntimeException {
     /** The message of a failure that needs none, as when the reader of a pipe has ended. */
     public static final String SILENT = "";
 
-    /** The exit status: 2 for wrong usage, else 1. */
+    /** The exit status: 2 for wrong usage, that of a failed script, else 1. */
     public final int status;
 
     public Failure(String message) {
@@ -33,6 +33,11 @@ public final class Failure extends RuntimeException {
 
     public static Failure ofUsage(String message) {
         return new Failure(message, 2);
+    }
+
+    /** Passes on the exit status of a script that has printed its own error. */
+    static Failure ofScript(int status) {
+        return new Failure(SILENT, status);
     }
 
     /** Reports a name that does not exist, with a similar one. {@code kind} is also the command that lists them. */
