@@ -375,6 +375,16 @@ class ArchitectureTest {
                 .check(MAIN);
     }
 
+    /** No subject uses another one or a main class, and neither does {@code common}, so there is no circle. */
+    @Test
+    void subjectsOfTheCommandShareOnlyCommon() {
+        assertThat(MAIN.getPackage(ALL + "cli").getSubpackages())
+                .isNotEmpty()
+                .allSatisfy(subject -> usesBelow(ALL + "cli.", subject.getRelativeName(), "common")
+                        .check(MAIN));
+        onlyIn(ALL + "cli", ALL + "cli").check(MAIN);
+    }
+
     @Test
     void nothingUsesTheDrills() {
         onlyIn(DRILL + "..", DRILL + "..", BROKER + "drill..").check(MAIN);
