@@ -124,7 +124,7 @@ public final class Broker {
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new TelemetryWiring(broker));
-        parts.add(new FigureWiring(broker, partitions, coordinators.groups(), network));
+        parts.add(new FigureWiring(broker, partitions, coordinators, network));
         parts.add(new PageWiring(
                 broker, partitions, coordinators.watch(), coordinators.shares().watch()));
         this.console = parts.add(new ConsoleWiring(

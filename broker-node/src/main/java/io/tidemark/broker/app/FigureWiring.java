@@ -11,9 +11,11 @@ import io.tidemark.broker.health.lag.GroupLag;
 import io.tidemark.broker.health.lag.LagMetrics;
 import io.tidemark.broker.health.lag.LagSampler;
 import io.tidemark.broker.health.lag.LeaderAnswer;
+import io.tidemark.broker.health.lag.TransactionNames;
 import io.tidemark.broker.health.lag.UnreadQuery;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.net.relay.Reception;
+import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.partition.loop.Partitions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -24,18 +26,22 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class FigureWiring implements Part {
     private final Partitions partitions;
     private final Groups groups;
+    private final TransactionNames transactions;
     private final LagSampler lag;
     private final Charts charts = new Charts();
     private final TrafficMeter traffic;
 
-    FigureWiring(BrokerContext broker, Partitions partitions, Groups groups, NetworkWiring network) {
+    FigureWiring(BrokerContext broker, Partitions partitions, CoordinatorWiring coordinators, NetworkWiring network) {
         this.partitions = partitions;
-        this.groups = groups;
+        this.groups = coordinators.groups();
+        Relay relay = network.relay("lag", partitions);
+        this.transactions = new TransactionNames(coordinators.watch(), relay);
         this.lag = new LagSampler(
                 broker.id(),
                 broker.image(),
                 new CommittedOffsets(groups, Caller.BROKER.asking(ApiKeys.OFFSET_FETCH)),
-                network.relay("lag", partitions));
+                relay,
+                transactions);
         this.traffic = new TrafficMeter(partitions, charts);
     }
 
@@ -45,6 +51,8 @@ final class FigureWiring implements Part {
                 () -> BrokerReport.read(registry.health()::text, partitions, traffic),
                 Duration.ofMillis(BrokerReport.FRESH_MS));
         Reception questions = registry.questions();
+        questions.answer(
+                TransactionNames.QUESTION, wanted -> CompletableFuture.completedFuture(transactions.answer(wanted)));
         questions.answer(UnreadQuery.QUESTION, query -> LeaderAnswer.to(query, partitions));
         questions.answer(LagSampler.QUESTION, lag::answer);
         questions.answer(Charts.QUESTION, wanted -> CompletableFuture.completedFuture(charts.lines(wanted)));

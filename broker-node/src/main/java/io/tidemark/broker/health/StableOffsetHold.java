@@ -36,13 +36,19 @@ public record StableOffsetHold(long stableOffset, int open, Oldest oldest) {
         return new StableOffsetHold(host.stableOffset(), open.size(), holds ? open.get(0) : null);
     }
 
-    /** Names the transaction that holds the offset; null if none does. Called on the partition loop only. */
-    public static String holder(PartitionHost host) {
+    /** Returns null unless an open transaction holds the offset. Called on the partition loop only. */
+    public static StableOffsetHold byTransaction(PartitionHost host) {
         StableOffsetHold hold = of(host);
-        return hold == null || hold.oldest == null ? null : hold.transaction();
+        return hold == null || hold.oldest == null ? null : hold;
     }
 
-    private String transaction() {
+    /** The producer of the oldest transaction, which must exist. */
+    public long producerId() {
+        return oldest.producer().id();
+    }
+
+    /** Names the oldest transaction, which must exist. */
+    public String transaction() {
         return "the transaction of " + oldest.producer() + ", open since offset " + oldest.firstOffset();
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.console.cluster.Survey;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
+import io.tidemark.model.Pace;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.io.IOException;
@@ -34,6 +35,8 @@ record GroupApi(Sources sources) {
     private static final int MOST_MEMBERS = 200;
     private static final long PATIENCE_MS = 2_000;
 
+    private static final Comparator<Progress> WORST_FIRST =
+            Comparator.comparing(progress -> progress == null ? null : progress.state(), Pace.State.WORST_FIRST);
     /** An unknown lag comes before one of 0. */
     private static final Comparator<Behind> FURTHEST_FIRST =
             Comparator.nullsLast(Comparator.comparingDouble((Behind lag) -> lag.seconds() == null ? 0 : lag.seconds())
@@ -63,8 +66,39 @@ record GroupApi(Sources sources) {
         }
     }
 
-    /** @param lag null if the group has no offsets that the user may see */
-    record Row(String name, String type, String state, List<String> topics, int moreTopics, Behind lag) {}
+    /**
+     * The verdict on one partition; see {@link Pace}.
+     *
+     * @param transactionalId of the open transaction that holds the group here; null unless the user may describe it
+     */
+    record Progress(String topic, int partition, Pace.State state, String words, String transactionalId) {
+        static Progress of(User user, String topic, GroupLag.OfPartition row) {
+            boolean named = row.heldBy() != null
+                    && row.open() != null
+                    && user.sees(ResourceType.TRANSACTIONAL_ID, row.open().transactionalId());
+            return row.pace() == null
+                    ? null
+                    : new Progress(
+                            topic,
+                            row.partition(),
+                            row.pace().state(),
+                            row.pace().words(),
+                            named ? row.open().transactionalId() : null);
+        }
+    }
+
+    /**
+     * @param lag null if the group has no offsets that the user may see
+     * @param progress that of the worst partition; null if unknown
+     */
+    record Row(
+            String name,
+            String type,
+            String state,
+            List<String> topics,
+            int moreTopics,
+            Behind lag,
+            Progress progress) {}
 
     /** @param problems reasons why groups may be missing */
     record Listing(Rows<Row> groups, List<String> problems) {}
@@ -74,7 +108,14 @@ record GroupApi(Sources sources) {
      * @param heldBy the open transaction that holds the group here, or null
      */
     record Partition(
-            String topic, int partition, String client, String committed, String end, Behind lag, String heldBy) {}
+            String topic,
+            int partition,
+            String client,
+            String committed,
+            String end,
+            Behind lag,
+            String heldBy,
+            Progress progress) {}
 
     record Member(String id, String client, String host, int partitions) {}
 
@@ -94,7 +135,11 @@ record GroupApi(Sources sources) {
         }
         Survey.Result<LagSampler.Sample> samples = sources.lag().take();
         return new Listing(
-                Rows.matching(request, rows(user, samples, topic).stream(), Row::name), whyMissing(user, samples));
+                Rows.matching(
+                        request,
+                        rows(user, samples, topic).stream().sorted(Comparator.comparing(Row::progress, WORST_FIRST)),
+                        Row::name),
+                whyMissing(user, samples));
     }
 
     /** Returns the reasons why the samples may lack groups. */
@@ -122,9 +167,9 @@ record GroupApi(Sources sources) {
         for (LagSampler.Sample sample : samples.answers().values()) {
             for (GroupLag group : sample.groups()) {
                 if (user.sees(ResourceType.GROUP, group.id())) {
-                    rows.put(group.id(), row(group, only == null ? user::topic : only::equals));
+                    rows.put(group.id(), row(user, group, only == null ? user::topic : only::equals));
                 } else if (listsAll) {
-                    rows.put(group.id(), new Row(group.id(), group.type(), group.state(), List.of(), 0, null));
+                    rows.put(group.id(), new Row(group.id(), group.type(), group.state(), List.of(), 0, null, null));
                 }
             }
         }
@@ -134,7 +179,7 @@ record GroupApi(Sources sources) {
                 .toList();
     }
 
-    private static Row row(GroupLag group, Predicate<String> shown) {
+    private static Row row(User user, GroupLag group, Predicate<String> shown) {
         List<String> topics = group.topics().stream()
                 .map(GroupLag.OfTopic::topic)
                 .filter(shown)
@@ -146,7 +191,10 @@ record GroupApi(Sources sources) {
                 group.state(),
                 topics.subList(0, named),
                 topics.size() - named,
-                topics.isEmpty() && group.known() ? null : Behind.of(group.sum(shown)));
+                topics.isEmpty() && group.known() ? null : Behind.of(group.sum(shown)),
+                group.worst(shown)
+                        .map(topic -> Progress.of(user, topic.topic(), topic.worst()))
+                        .orElse(null));
     }
 
     /** Returns a sample with the one group that the request names, or throws a Refusal. */
@@ -200,18 +248,21 @@ record GroupApi(Sources sources) {
                             offset(row.committed()),
                             offset(row.end()),
                             Behind.of(row.lag()),
-                            row.heldBy())));
+                            row.heldBy(),
+                            Progress.of(user, topic.topic(), row))));
         }
         // The partitions that are left have no committed offset.
         clients.forEach((owned, client) ->
-                rows.add(new Partition(owned.topic(), owned.partition(), client, null, null, null, null)));
+                rows.add(new Partition(owned.topic(), owned.partition(), client, null, null, null, null, null)));
         Comparator<Partition> byName = Comparator.comparing(Partition::topic).thenComparingInt(Partition::partition);
         rows.sort(
                 request.oneOf("sort", "lag", "name").equals("lag")
-                        ? Comparator.comparing(Partition::lag, FURTHEST_FIRST).thenComparing(byName)
+                        ? Comparator.comparing(Partition::progress, WORST_FIRST)
+                                .thenComparing(Partition::lag, FURTHEST_FIRST)
+                                .thenComparing(byName)
                         : byName);
         return new Detail(
-                row(group, user::topic),
+                row(user, group, user::topic),
                 Groups.coordinatorIn(user.image(), group.id()),
                 sample.atMs(),
                 members.map(List::size).orElse(null),

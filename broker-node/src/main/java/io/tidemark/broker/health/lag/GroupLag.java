@@ -1,6 +1,9 @@
 package io.tidemark.broker.health.lag;
 
+import io.tidemark.model.Pace;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -37,10 +40,14 @@ public record GroupLag(String id, String type, String state, boolean known, List
         }
     }
 
-    public record OfTopic(String topic, Sum sum, List<OfPartition> partitions) {
+    /** @param worst the partition that most needs attention; null from a broker of version 0.3 */
+    public record OfTopic(String topic, Sum sum, List<OfPartition> partitions, OfPartition worst) {
         static OfTopic of(String topic, List<OfPartition> partitions) {
             return new OfTopic(
-                    topic, partitions.stream().map(OfPartition::lag).reduce(Sum.NONE, Sum::plus), partitions);
+                    topic,
+                    partitions.stream().map(OfPartition::lag).reduce(Sum.NONE, Sum::plus),
+                    partitions,
+                    partitions.stream().min(OfPartition.WORST_FIRST).orElse(null));
         }
     }
 
@@ -49,8 +56,24 @@ public record GroupLag(String id, String type, String state, boolean known, List
      *
      * @param committed and {@code end}: -1 if unknown
      * @param heldBy the open transaction that holds the group here, in words; else null
+     * @param pace null if unknown
+     * @param open the oldest open transaction; null if there is none, or its id is unknown
      */
-    public record OfPartition(int partition, long committed, long end, String heldBy, Sum lag) {}
+    public record OfPartition(int partition, long committed, long end, String heldBy, Sum lag, Pace pace, Open open) {
+        static final Comparator<OfPartition> WORST_FIRST = Comparator.comparing(OfPartition::pace, Pace.WORST_FIRST)
+                .thenComparingLong(row -> -row.lag.ageMs())
+                .thenComparingLong(row -> -row.lag.records());
+    }
+
+    /** The transaction at which read_committed consumers wait. Only users who may describe its id may see it. */
+    public record Open(String transactionalId, long offset) {}
+
+    /** Returns the accepted topic that has the worst partition. */
+    public Optional<OfTopic> worst(Predicate<String> accepted) {
+        return topics.stream()
+                .filter(topic -> topic.worst() != null && accepted.test(topic.topic()))
+                .min(Comparator.comparing(OfTopic::worst, OfPartition.WORST_FIRST));
+    }
 
     /** Adds up the topics that are accepted. */
     public Sum sum(Predicate<String> accepted) {
@@ -67,7 +90,7 @@ public record GroupLag(String id, String type, String state, boolean known, List
                 state,
                 known,
                 topics.stream()
-                        .map(topic -> new OfTopic(topic.topic(), topic.sum(), List.of()))
+                        .map(topic -> new OfTopic(topic.topic(), topic.sum(), List.of(), topic.worst()))
                         .toList());
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.broker.health.lag;
 import com.google.common.collect.Iterables;
 import io.tidemark.broker.coordinator.group.CommittedOffsets;
 import io.tidemark.model.Lag;
+import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -35,9 +38,15 @@ final class LagRound {
     /** @param places in the order of the query's rows */
     record Ask(int leader, UnreadQuery query, List<Place> places) {}
 
+    /** The key of a trail. It has the topic's id, so a new topic of the same name inherits nothing. */
+    record Reader(String group, PartitionId id) {}
+
     private final ClusterImage image;
     private final List<CommittedOffsets.Group> groups;
     private final Map<Place, UnreadQuery.Finding> findings = new HashMap<>();
+    private final Map<Reader, OffsetTrail> trails = new HashMap<>();
+    /** By producer id. */
+    private Map<Long, String> transactionalIds = Map.of();
 
     LagRound(ClusterImage image, List<CommittedOffsets.Group> groups) {
         this.image = image;
@@ -97,6 +106,61 @@ final class LagRound {
         return findings;
     }
 
+    /** Looks up the transactional ids of the open transactions that the leaders have reported. */
+    void nameTransactions(TransactionNames names) {
+        transactionalIds = names.of(findings.values().stream()
+                .filter(found -> found != null && found.producer() != null)
+                .map(UnreadQuery.Finding::producer)
+                .collect(Collectors.toSet()));
+    }
+
+    /**
+     * Returns the trails of the round before, extended by this round. A trail outlasts an unknown lag, and ends when its
+     * offset or group leaves this coordinator. Called before {@link #result}.
+     */
+    Map<Reader, OffsetTrail> extend(Map<Reader, OffsetTrail> earlier, MonoTime now) {
+        for (CommittedOffsets.Group group : groups) {
+            for (CommittedOffsets.Offset offset : group.offsets()) {
+                PartitionState state = state(offset);
+                if (state != null) {
+                    Reader reader = new Reader(group.id(), state.id());
+                    trails.put(
+                            reader,
+                            extended(earlier.get(reader), group, offset, findings.get(place(state, offset)), now));
+                }
+            }
+        }
+        return trails;
+    }
+
+    private static OffsetTrail extended(
+            OffsetTrail trail,
+            CommittedOffsets.Group group,
+            CommittedOffsets.Offset offset,
+            UnreadQuery.Finding found,
+            MonoTime now) {
+        if (found == null || !found.complete()) {
+            return trail;
+        }
+        // A trail does not use the age, which rests on the producer's clock.
+        Lag lag = lag(offset, found, 0);
+        OffsetTrail.Seen seen = new OffsetTrail.Seen(
+                now.ms(),
+                offset.offset(),
+                found.end(),
+                lag.records(),
+                offset.unfinished(),
+                lag.held(),
+                GroupState.parse(group.state()) != GroupState.EMPTY);
+        return trail == null ? OffsetTrail.of(seen) : trail.then(seen);
+    }
+
+    private static Lag lag(CommittedOffsets.Offset offset, UnreadQuery.Finding found, long nowMs) {
+        Lag.Bounds bounds = new Lag.Bounds(found.start(), found.stable(), found.end());
+        return Lag.of(offset.offset(), bounds, new Lag.Unread(found.offset(), found.timestampMs()), nowMs)
+                .atMost(offset.unfinished());
+    }
+
     /** @param before an earlier result, from which the growth counts */
     Map<String, GroupLag> result(Map<String, GroupLag> before, long nowMs) {
         Map<String, GroupLag> result = new HashMap<>();
@@ -106,9 +170,10 @@ final class LagRound {
             for (CommittedOffsets.Offset offset : group.offsets()) {
                 PartitionState state = state(offset);
                 if (state != null) {
+                    OffsetTrail trail = trails.get(new Reader(group.id(), state.id()));
                     Long was = earlier.get(new TopicPartition(offset.topic(), offset.partition()));
                     topics.computeIfAbsent(offset.topic(), first -> new ArrayList<>())
-                            .add(row(offset, findings.get(place(state, offset)), was, nowMs));
+                            .add(row(offset, findings.get(place(state, offset)), trail, was, nowMs));
                 }
             }
             List<GroupLag.OfTopic> sums = new ArrayList<>();
@@ -118,19 +183,19 @@ final class LagRound {
         return result;
     }
 
-    private static GroupLag.OfPartition row(
-            CommittedOffsets.Offset offset, UnreadQuery.Finding found, Long was, long nowMs) {
+    private GroupLag.OfPartition row(
+            CommittedOffsets.Offset offset, UnreadQuery.Finding found, OffsetTrail trail, Long was, long nowMs) {
         if (found == null || !found.complete()) {
-            return new GroupLag.OfPartition(offset.partition(), offset.offset(), -1, null, GroupLag.Sum.UNKNOWN);
+            return new GroupLag.OfPartition(
+                    offset.partition(), offset.offset(), -1, null, GroupLag.Sum.UNKNOWN, null, null);
         }
-        Lag.Bounds log = new Lag.Bounds(found.start(), found.stable(), found.end());
-        Lag lag = Lag.of(offset.offset(), log, new Lag.Unread(found.offset(), found.timestampMs()), nowMs)
-                .atMost(offset.unfinished());
+        Lag lag = lag(offset, found, nowMs);
+        String transaction = found.producer() == null ? null : transactionalIds.get(found.producer());
         OptionalLong margin = lag.marginMs(found.retentionMs());
         return new GroupLag.OfPartition(
                 offset.partition(),
                 offset.offset(),
-                log.end(),
+                found.end(),
                 lag.held() ? found.hold() : null,
                 new GroupLag.Sum(
                         lag.records(),
@@ -138,7 +203,9 @@ final class LagRound {
                         lag.ageMs(),
                         margin.isPresent() ? margin.getAsLong() : null,
                         was == null ? 0 : lag.records() - was,
-                        0));
+                        0),
+                trail.pace(),
+                transaction == null ? null : new GroupLag.Open(transaction, found.stable()));
     }
 
     private static Map<TopicPartition, Long> records(GroupLag group) {

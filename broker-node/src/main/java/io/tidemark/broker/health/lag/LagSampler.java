@@ -54,6 +54,7 @@ public final class LagSampler implements AutoCloseable {
     private final Supplier<ClusterImage> image;
     private final CommittedOffsets offsets;
     private final Relay relay;
+    private final TransactionNames transactions;
     private final ExecutorService thread;
     private volatile Measured latest = new Measured(0, false, Map.of());
     /** Before this time a console gets the last result, unless it insists on a new round. */
@@ -64,14 +65,21 @@ public final class LagSampler implements AutoCloseable {
 
     // Only the thread of the rounds uses these. Growth counts from the older of two results that lie an interval apart.
     private Map<LagRound.Place, UnreadQuery.Finding> findings = Map.of();
+    private Map<LagRound.Reader, OffsetTrail> trails = Map.of();
     private Measured older = latest;
     private Measured newer = latest;
 
-    public LagSampler(int brokerId, Supplier<ClusterImage> image, CommittedOffsets offsets, Relay relay) {
+    public LagSampler(
+            int brokerId,
+            Supplier<ClusterImage> image,
+            CommittedOffsets offsets,
+            Relay relay,
+            TransactionNames transactions) {
         this.brokerId = brokerId;
         this.image = image;
         this.offsets = offsets;
         this.relay = relay;
+        this.transactions = transactions;
         this.thread = new ThreadPoolExecutor(
                 1,
                 1,
@@ -107,6 +115,7 @@ public final class LagSampler implements AutoCloseable {
                 .toList();
         // A slow leader must not make the records of the others older.
         long nowMs = System.currentTimeMillis();
+        MonoTime now = MonoClock.SYSTEM.now();
         for (int i = 0; i < asks.size(); i++) {
             try {
                 round.answered(asks.get(i), replies.get(i).await(LEADER_PATIENCE_MS));
@@ -115,6 +124,8 @@ public final class LagSampler implements AutoCloseable {
             }
         }
         findings = round.findings();
+        trails = round.extend(trails, now);
+        round.nameTransactions(transactions);
         boolean turns = Math.abs(nowMs - newer.atMs()) >= INTERVAL_MS;
         older = turns ? newer : older;
         latest = new Measured(nowMs, read.complete(), round.result(older.groups(), nowMs));

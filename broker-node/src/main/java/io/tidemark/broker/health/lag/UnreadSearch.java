@@ -80,6 +80,7 @@ final class UnreadSearch implements ReadSink {
     }
 
     private void end(long timestampMs, boolean complete, long validFor) {
+        StableOffsetHold hold = StableOffsetHold.byTransaction(host);
         then.accept(new UnreadQuery.Finding(
                 log.start(),
                 log.stable(),
@@ -89,8 +90,9 @@ final class UnreadSearch implements ReadSink {
                 complete,
                 validFor,
                 host.log().settings().retention().ms(),
-                offset >= log.stable() ? StableOffsetHold.holder(host) : null,
-                asked.lost() + Math.max(0, log.start() - asked.from())));
+                hold != null && offset >= log.stable() ? hold.transaction() : null,
+                asked.lost() + Math.max(0, log.start() - asked.from()),
+                hold != null && hold.stableOffset() == log.stable() ? hold.producerId() : null));
     }
 
     @Override

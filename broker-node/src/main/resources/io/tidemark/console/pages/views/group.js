@@ -9,7 +9,7 @@ import { partitionLink } from "../parts/health.js";
 import { link } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
 import { UNKNOWN, count, duration, named, number, quoted, time } from "../parts/words.js";
-import { groupState, lagRecords, lagTime, trend } from "./groups.js";
+import { TROUBLE, groupState, lagRecords, lagTime, trend, worstPartition } from "./groups.js";
 
 const effect = ({ partitions, skipped, repeated, withoutOffset }) =>
   `in ${count(partitions, "partition")}, it skips ${count(skipped, "record")} and reads ${number(repeated)} again` +
@@ -57,9 +57,12 @@ function Seek({ name }) {
   );
 }
 
-function remark({ lag, heldBy }) {
+function remark({ lag, heldBy, progress }) {
   if (lag?.records == null) {
     return lag ? "no leader tells its end offset" : "no offset is committed";
+  }
+  if (progress?.transactionalId) {
+    return `read_committed waits for the open transaction ${progress.transactionalId}`;
   }
   if (heldBy) {
     return `read_committed waits for ${heldBy}`;
@@ -89,7 +92,7 @@ const PARTITIONS = [
   ["Committed", committed, "number"],
   ["End", (row) => number(row.end), "number"],
   ["Member", (row) => row.client ?? UNKNOWN, "long"],
-  ["Remark", remark, "wide muted"],
+  ["Remark", (row) => [row.progress?.words, remark(row)].filter(Boolean).join("; ") || null, "wide muted"],
 ];
 
 const MEMBERS = [
@@ -98,6 +101,18 @@ const MEMBERS = [
   ["Partitions", (member) => number(member.partitions), "number"],
   ["Member id", (member) => member.id, "wide muted"],
 ];
+
+const REMEDIES = {
+  STUCK: "Look at the consumer's log, and at the record at that offset.",
+  HELD: "Consumers with read_committed go on when the producer ends its transaction, or that times out.",
+  STOPPED: "The group has no members; start a consumer.",
+  SLOW: "Add consumers, or make them faster.",
+};
+
+function Verdict({ progress }) {
+  const tone = TROUBLE[progress?.state];
+  return tone && h(Notice, { tone }, h("strong", null, `${worstPartition(progress)}. `), REMEDIES[progress.state]);
+}
 
 export function Group({ name }) {
   const result = useApi(["groups", name], paging());
@@ -108,6 +123,7 @@ export function Group({ name }) {
       result.data && h(Seek, { name }),
     ),
     loaded(result, ({ group, coordinator, measuredMs, memberCount, members, partitions }) => [
+      h(Verdict, group),
       h(Figures, {
         items: [
           ["Oldest unread record", lagTime(group), `measured at ${time(measuredMs)}`],

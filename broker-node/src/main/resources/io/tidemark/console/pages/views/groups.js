@@ -29,12 +29,22 @@ export const lagTime = ({ lag }) => figure(lag, lag?.seconds, duration);
 /** A consumer commits every few seconds, so a lag of that age rises and falls without a meaning. */
 const SETTLED_S = 15;
 
-export function trend({ lag }) {
+/** The tones of the verdicts that need attention. */
+export const TROUBLE = { STUCK: "bad", HELD: "warn", STOPPED: "warn", SLOW: "warn" };
+
+/** Says how the worst partition of a group advances. */
+export const worstPartition = ({ topic, partition, words, transactionalId }) =>
+  `${topic}-${partition}: ${words}${transactionalId ? `, behind the open transaction ${transactionalId}` : ""}`;
+
+export function trend({ lag, progress }) {
   if (lag?.records == null) {
     return UNKNOWN;
   }
   if (lag.lost > 0) {
     return h(Badge, { tone: "bad" }, `up to ${number(lag.lost)} lost to retention`);
+  }
+  if (TROUBLE[progress?.state]) {
+    return h(Badge, { tone: TROUBLE[progress.state] }, plain(progress.state));
   }
   if (lag.seconds < SETTLED_S) {
     return h("span.muted", null, lag.records ? "recent" : "caught up");
@@ -50,6 +60,7 @@ const COLUMNS = [
   ["Lag in time", lagTime, "number"],
   ["Lag in records", lagRecords, "number"],
   ["Trend", trend],
+  ["Progress", ({ progress }) => (progress?.words ? worstPartition(progress) : UNKNOWN), "long"],
   [
     "Topics",
     ({ topics, moreTopics }) => [
@@ -60,7 +71,7 @@ const COLUMNS = [
   ],
 ];
 
-/** The group that is furthest behind comes first. */
+/** Groups that need attention come first, and then the one that is furthest behind. */
 export function GroupTable({ topic }) {
   const empty = h(
     Empty,

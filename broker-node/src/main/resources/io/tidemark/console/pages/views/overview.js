@@ -22,6 +22,13 @@ function oldestUnread(group, complete) {
   return [lagTime(group), groupLink(group)];
 }
 
+function headline(operator, warnings) {
+  if (warnings.length > 0) {
+    return `${operator ? "The cluster has" : "Your topics have"} ${count(warnings.length, "warning")}. `;
+  }
+  return operator ? "The cluster is healthy. " : "Your topics are healthy. ";
+}
+
 export function Overview() {
   const result = useApi(["cluster"]);
   return [
@@ -33,8 +40,8 @@ export function Overview() {
           !result.error &&
           h(
             Notice,
-            { tone: "good" },
-            h("strong", null, operator ? "The cluster is healthy. " : "Your topics are healthy. "),
+            { tone: warnings.length ? "warn" : "good" },
+            h("strong", null, headline(operator, warnings)),
             `${count(readyBrokers, "broker")} in service, and `,
             topics ? "all replicas in sync." : ["no topics yet. ", h("a", { href: link(["topics"]) }, "Create one")],
           ),

@@ -20,7 +20,7 @@ class LagMetricsTest {
                 "t",
                 IntStream.range(0, partitions)
                         .mapToObj(i -> new GroupLag.OfPartition(
-                                i, 1, 3, null, new GroupLag.Sum(2, 0, i == 7 ? 9_000 : 1, null, 0, 0)))
+                                i, 1, 3, null, new GroupLag.Sum(2, 0, i == 7 ? 9_000 : 1, null, 0, 0), null, null))
                         .toList());
         List<Metric> metrics = new ArrayList<>();
         new LagMetrics(() -> List.of(new GroupLag("g", "classic", "Empty", true, List.of(topic))))
