@@ -71,6 +71,7 @@ class ArchitectureTest {
             "net",
             "disks",
             "partition",
+            "latency",
             "controllers",
             "security",
             "storage",
@@ -84,6 +85,7 @@ class ArchitectureTest {
             "partition",
             "partition.loop",
             "partition.traffic",
+            "latency",
             "controllers",
             "core.replica",
             "core.transaction",
@@ -245,7 +247,7 @@ class ArchitectureTest {
                         BROKER + "health..",
                         BROKER + "app..")
                 .check(MAIN);
-        uses("net", "security.access", "security.login", "partition.loop", "storage.log", "storage.io")
+        uses("net", "latency", "security.access", "security.login", "partition.loop", "storage.log", "storage.io")
                 .check(MAIN);
         uses("net.quota", "net").check(MAIN);
         uses("net.relay", "net", "net.peer", "security.login").check(MAIN);

@@ -349,6 +349,9 @@ public final class Keys {
                         .says("Fetch sessions kept for consumers."),
                 integer("fetch.max.bytes", 57_671_680, 1_024, MAX_INT)
                         .says("Most bytes in an answer to a fetch; one batch is always sent."),
+                integer(NetworkConfig.SLOW_MS, 50, 1, MAX_INT)
+                        .dynamic()
+                        .says("A request that takes this long is slow, and `tidemark latency` explains it."),
                 integer("quota.window.num", 11, 1, MAX_INT)
                         .says("Samples over which the rate of a client is compared with its quota; 1 counts as 2."),
                 integer("quota.window.size.seconds", 1, 1, MAX_INT).says("Seconds of each sample of quota.window.num."),

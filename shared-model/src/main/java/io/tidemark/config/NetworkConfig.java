@@ -21,6 +21,7 @@ import java.util.Map;
  * @param maxInFlightBytes the same limit in bytes; one request is always accepted
  * @param fetchSessionSlots most fetch sessions kept for consumers
  * @param fetchMaxBytes largest response to a fetch, whatever the client requests; one batch is always sent
+ * @param slowMs the time from which on a request is explained as slow
  * @param quotaWindows the samples over which clients are measured against their quotas
  */
 public record NetworkConfig(
@@ -37,7 +38,9 @@ public record NetworkConfig(
         long maxInFlightBytes,
         int fetchSessionSlots,
         int fetchMaxBytes,
+        int slowMs,
         QuotaWindows quotaWindows) {
+    public static final String SLOW_MS = "request.slow.ms";
 
     static NetworkConfig read(ConfigReader reader, Listeners listeners) {
         Map<InetAddress, Integer> overrides =
@@ -60,6 +63,7 @@ public record NetworkConfig(
                 reader.number("connection.max.inflight.bytes"),
                 reader.integer("max.incremental.fetch.session.cache.slots"),
                 reader.integer("fetch.max.bytes"),
+                reader.integer(SLOW_MS),
                 QuotaWindows.read(reader));
     }
 

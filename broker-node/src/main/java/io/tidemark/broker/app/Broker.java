@@ -124,6 +124,7 @@ public final class Broker {
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new TelemetryWiring(broker));
+        parts.add(new LatencyWiring(broker, network));
         parts.add(new FigureWiring(broker, partitions, coordinators, network));
         parts.add(new PageWiring(
                 broker, partitions, coordinators.watch(), coordinators.shares().watch()));
@@ -140,7 +141,14 @@ public final class Broker {
                         network.relay("console", partitions),
                         quorum.link(),
                         link)));
-        parts.add(new InService(broker, threads, quorum, partitions, heartbeats, health.machine()));
+        parts.add(new InService(
+                broker,
+                threads,
+                quorum,
+                partitions,
+                heartbeats,
+                health.machine(),
+                network.server().times().process()));
 
         loops.join(network);
         ApiDispatcher.Builder apis = new ApiDispatcher.Builder(broker.image(), node.clusterId(), broker.id())

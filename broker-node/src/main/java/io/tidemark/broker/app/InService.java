@@ -1,10 +1,12 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.health.SlowMachine;
+import io.tidemark.broker.latency.ProcessClocks;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The last {@link Part} of a broker, and so the first to close. At the start it waits until the controllers unfence the
@@ -16,7 +18,8 @@ record InService(
         QuorumWiring quorum,
         Partitions partitions,
         Heartbeats heartbeats,
-        SlowMachine machine)
+        SlowMachine machine,
+        ProcessClocks process)
         implements Part {
     @Override
     public void register(Registry registry) {
@@ -31,7 +34,10 @@ record InService(
             heartbeats.warmedUp();
         }
         heartbeats.awaitUnfenced();
-        threads.punctually(SlowMachine.BEAT_MS, machine::beat);
+        threads.punctually(SlowMachine.BEAT_MS, () -> {
+            machine.beat();
+            process.beat(TimeUnit.MILLISECONDS.toNanos(SlowMachine.BEAT_MS), System.nanoTime());
+        });
     }
 
     @Override

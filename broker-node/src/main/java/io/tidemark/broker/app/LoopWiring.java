@@ -99,6 +99,7 @@ final class LoopWiring implements Part {
                     new FollowerFetchers(
                             loop, endpoint -> PeerConnection.open(host, endpoint, peer), publisher::image, fetch));
             loop.waker(host);
+            loop.stalls(host.counts().watch());
             host.host(loop);
         }
     }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.net;
 
+import io.tidemark.broker.latency.Stamps;
 import io.tidemark.broker.security.access.Decisions;
 import io.tidemark.broker.security.access.Rights;
 import java.net.InetAddress;
@@ -142,6 +143,11 @@ public interface Call extends Frame {
 
     /** Sets the {@link #allowance}. Must be called before the handler receives the call. */
     default void chargeTo(Allowance allowance) {}
+
+    /** Returns the stamps that a handler adds to. A call without a connection is not measured. */
+    default Stamps stamps() {
+        return new Stamps();
+    }
 
     /** Hands over no further request of the connection for that time. Responses still leave. */
     default void mute(int ms) {}

@@ -110,7 +110,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        idleWatch.used();
+        idleWatch.used(System.nanoTime());
         if (gate != null && gate.encrypted()) {
             // TLS may deliver bytes outside a read, when no channelReadComplete follows, so the host is not told.
             reader.receivedDecrypted((ByteBuf) message);
@@ -300,6 +300,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
     }
 
     private void accept(ByteBuf frame) throws InvalidFrameException {
+        Responses.Progress progress = responses.received();
         RequestParser.Parsed parsed;
         boolean taken = false;
         try {
@@ -313,7 +314,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
                 frame.release();
             }
         }
-        handover.accept(frame, parsed);
+        handover.accept(frame, parsed, progress);
     }
 
     /** Called when too many requests are outstanding. */

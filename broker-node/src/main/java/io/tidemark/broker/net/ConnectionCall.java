@@ -35,6 +35,7 @@ final class ConnectionCall implements Call {
     private final RequestHeader header;
     private final AbstractRequest body;
     private final RequestOrder order;
+    private final Responses.Progress progress;
     /** Null for a call that stays on the event loop. */
     private final Executor workers;
     /** The worker that runs the handler now, else null. Other threads only compare it with themselves. */
@@ -52,7 +53,12 @@ final class ConnectionCall implements Call {
     private Rights rights = Rights.NONE;
 
     /** Takes over the caller's reference to the frame. */
-    ConnectionCall(Connection connection, ByteBuf frame, RequestParser.Parsed parsed, Executor workers) {
+    ConnectionCall(
+            Connection connection,
+            ByteBuf frame,
+            RequestParser.Parsed parsed,
+            Responses.Progress progress,
+            Executor workers) {
         this.workers = workers;
         this.connection = connection;
         this.frame = frame;
@@ -60,10 +66,13 @@ final class ConnectionCall implements Call {
         this.header = parsed.header();
         this.body = parsed.body();
         this.order = new RequestOrder(body);
+        this.progress = progress;
+        progress.parsed(header, body, bytes);
     }
 
     /** Called on a worker with a request that was too large for the event loop. Takes over the frame. */
-    static void parseAndHandle(Connection connection, ByteBuf frame, Executor workers, CallHandler handler) {
+    static void parseAndHandle(
+            Connection connection, ByteBuf frame, Responses.Progress progress, Executor workers, CallHandler handler) {
         RequestParser.Parsed parsed = null;
         try {
             parsed = connection.open() ? RequestParser.parse(frame.nioBuffer()) : null;
@@ -74,7 +83,7 @@ final class ConnectionCall implements Call {
             frame.release();
             return;
         }
-        ConnectionCall call = new ConnectionCall(connection, frame, parsed, workers);
+        ConnectionCall call = new ConnectionCall(connection, frame, parsed, progress, workers);
         connection.later(() -> connection.responses().add(call));
         call.handleOnWorker(handler);
     }
@@ -95,6 +104,9 @@ final class ConnectionCall implements Call {
     private void handle(CallHandler handler) {
         try {
             handler.handle(this);
+            if (!progress.stampedByHandler()) {
+                progress.handlerReturned(System.nanoTime());
+            }
         } catch (Exception e) {
             LOG.error("cannot handle the request {}", header, e);
             respond(body.getErrorResponse(e));
@@ -105,6 +117,7 @@ final class ConnectionCall implements Call {
 
     private void handleOnWorker(CallHandler handler) {
         worker = Thread.currentThread();
+        progress.handedOver(System.nanoTime());
         try {
             handle(handler);
         } catch (RuntimeException | Error e) {
@@ -170,7 +183,13 @@ final class ConnectionCall implements Call {
 
     @Override
     public void mute(int ms) {
+        progress.throttled(ms, allowance.heldBy());
         onLoop(() -> connection.mute(ms));
+    }
+
+    @Override
+    public Responses.Progress stamps() {
+        return progress;
     }
 
     /** Memory of the encoded response without its records, in bytes. */
@@ -186,6 +205,7 @@ final class ConnectionCall implements Call {
     private List<Object> encode(AbstractResponse given) {
         if (!connection.open()) {
             MessageEncoder.releaseRegions(given);
+            onLoop(progress::finish);
             return null;
         }
         try {
@@ -203,6 +223,7 @@ final class ConnectionCall implements Call {
             return List.of();
         }
         long began = allowance.workBegins();
+        progress.outcome(response);
         ResponseHeader responseHeader = header.toResponseHeader();
         List<Object> parts = MessageEncoder.encode(
                 connection.allocator(),
@@ -241,6 +262,7 @@ final class ConnectionCall implements Call {
     void dropAnswer() {
         if (answer != null) {
             Responses.release(takeAnswer());
+            progress.finish();
         }
     }
 
@@ -272,11 +294,15 @@ final class ConnectionCall implements Call {
     @Override
     public void closeConnection(String reason) {
         answered.set(true);
-        onLoop(() -> connection.close(reason));
+        onLoop(() -> {
+            progress.finish();
+            connection.close(reason);
+        });
     }
 
     /** @param response null if nothing is to be sent */
     private void send(AbstractResponse response) {
+        progress.answered(System.nanoTime());
         Answered task = new Answered(this, response);
         if (workers == null) {
             onLoop(task);

@@ -61,7 +61,7 @@ final class Handover {
      *
      * @param parsed null if the request is too large to be parsed on the event loop
      */
-    void accept(ByteBuf frame, RequestParser.Parsed parsed) {
+    void accept(ByteBuf frame, RequestParser.Parsed parsed, Responses.Progress progress) {
         if (watcher != null) {
             watcher.requestArrived();
         }
@@ -69,11 +69,12 @@ final class Handover {
             // A parsed request may take much heap, so it must not have to wait for its turn afterwards.
             unparsed.set(frame);
             awaitWorker();
-            connection.responses().afterAll(this::parseOnWorker);
+            connection.responses().afterAll(() -> parseOnWorker(progress));
             return;
         }
         boolean onLoop = RequestWorkers.staysOnLoop(parsed.header().apiKey());
-        ConnectionCall call = new ConnectionCall(connection, frame, parsed, onLoop ? null : workersFor(frame));
+        ConnectionCall call =
+                new ConnectionCall(connection, frame, parsed, progress, onLoop ? null : workersFor(frame));
         connection.responses().add(call);
         handOverInTurn(call);
     }
@@ -81,6 +82,7 @@ final class Handover {
     /** Hands over the postponed call, if there is one and its turn has come. */
     void retryPostponed() {
         if (postponed != null && awaited.ready()) {
+            postponed.stamps().handedOver(System.nanoTime());
             handOverInTurn(postponed);
         }
     }
@@ -127,12 +129,12 @@ final class Handover {
                 connection.identity().principal());
     }
 
-    private void parseOnWorker() {
+    private void parseOnWorker(Responses.Progress progress) {
         Executor threads = workersFor(unparsed.get());
         threads.execute(() -> {
             ByteBuf frame = unparsed.getAndSet(null);
             if (frame != null) {
-                ConnectionCall.parseAndHandle(connection, frame, threads, handler);
+                ConnectionCall.parseAndHandle(connection, frame, progress, threads, handler);
             }
         });
     }
@@ -155,6 +157,8 @@ final class Handover {
         }
         if (postponed != null) {
             postponed.handled();
+            postponed.stamps().handedOver(System.nanoTime());
+            postponed.stamps().finish();
             postponed = null;
         }
         ReferenceCountUtil.release(unparsed.getAndSet(null));

@@ -20,8 +20,8 @@ final class IdleWatch {
     }
 
     /** Called when bytes were received or sent. */
-    void used() {
-        usedNanos = System.nanoTime();
+    void used(long now) {
+        usedNanos = now;
     }
 
     /** Returns the {@link System#nanoTime} at which bytes were last received or sent. May be called on any thread. */

@@ -2,6 +2,8 @@ package io.tidemark.broker.net;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.tidemark.broker.latency.LoopCounts;
+import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.loop.HostedLoop;
 import io.tidemark.model.MonoTime;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ public final class LoopHost implements HostedLoop.Waker {
     private final EventLoop eventLoop;
     private final int index;
     private final FramePool frames;
+    private final LoopCounts counts;
     private final HandshakeSlots handshakes = new HandshakeSlots();
     private final Consumer<Throwable> onFailure;
     private final Runnable wokenTurn = this::takeWokenTurn;
@@ -48,11 +51,19 @@ public final class LoopHost implements HostedLoop.Waker {
     private Future<?> timer;
     private MonoTime timerAt;
 
-    LoopHost(EventLoop eventLoop, int index, Consumer<Throwable> onFailure) {
+    LoopHost(EventLoop eventLoop, int index, LoopCounts counts, Consumer<Throwable> onFailure) {
         this.eventLoop = eventLoop;
         this.index = index;
         this.frames = new FramePool(eventLoop::inEventLoop);
         this.onFailure = onFailure;
+        this.counts = counts;
+        eventLoop.scheduleWithFixedDelay(
+                () -> counts.watch().probe(System.nanoTime()), 0, LoopWatch.PROBE_NANOS, TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns the times of this loop's requests. */
+    public LoopCounts counts() {
+        return counts;
     }
 
     /** 0 .. loops - 1. */
@@ -165,7 +176,9 @@ public final class LoopHost implements HostedLoop.Waker {
 
     private void turn() {
         awake.set(false);
-        MonoTime begun = now();
+        long begunNanos = System.nanoTime();
+        counts.watch().turnBegins(begunNanos);
+        MonoTime begun = new MonoTime(TimeUnit.NANOSECONDS.toMillis(begunNanos));
         HostedLoop loop = hosted;
         if (loop != null) {
             try {
@@ -180,7 +193,9 @@ public final class LoopHost implements HostedLoop.Waker {
             written.get(i).flush();
         }
         written.clear();
-        busyMs += now().since(begun);
+        long endedNanos = System.nanoTime();
+        counts.watch().turnEnds(endedNanos);
+        busyMs += TimeUnit.NANOSECONDS.toMillis(endedNanos) - begun.ms();
     }
 
     /**

@@ -24,6 +24,8 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.tidemark.broker.latency.ProcessClocks;
+import io.tidemark.broker.latency.RequestTimes;
 import io.tidemark.node.Complaints;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -66,6 +68,7 @@ public final class NetServer implements AutoCloseable {
     private final Map<EventExecutor, LoopHost> hosts = new IdentityHashMap<>();
     private final List<LoopHost> loops = new ArrayList<>();
     private final Complaints complaints = new Complaints();
+    private final RequestTimes times = new RequestTimes(new ProcessClocks(), System.nanoTime());
     private final FrameBudget budget;
     private final RequestWorkers workers;
 
@@ -105,7 +108,7 @@ public final class NetServer implements AutoCloseable {
         this.group = new MultiThreadIoEventLoopGroup(
                 settings.loops(), new DefaultThreadFactory("loop"), sockets.guarding(transport()));
         for (EventExecutor executor : group) {
-            LoopHost host = new LoopHost((EventLoop) executor, loops.size(), onLoopFailure);
+            LoopHost host = new LoopHost((EventLoop) executor, loops.size(), times.addLoop(), onLoopFailure);
             hosts.put(executor, host);
             loops.add(host);
         }
@@ -182,6 +185,7 @@ public final class NetServer implements AutoCloseable {
         long idle = limits.maxIdleMs() < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(limits.maxIdleMs());
         for (Connection connection : connections.values()) {
             if (connection.host() == host) {
+                connection.responses().review();
                 connection.idleWatch().closeIfIdle(now, idle, PATIENCE_NANOS);
             }
         }
@@ -198,6 +202,10 @@ public final class NetServer implements AutoCloseable {
                         .eventLoop()
                         .execute(() -> connection.close("there are " + limits.max()
                                 + " connections (max.connections), and another broker needs one")));
+    }
+
+    public RequestTimes times() {
+        return times;
     }
 
     public List<LoopHost> loops() {

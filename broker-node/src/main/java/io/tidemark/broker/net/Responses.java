@@ -5,6 +5,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.util.ReferenceCountUtil;
+import io.tidemark.broker.latency.RequestStamps;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -43,10 +44,31 @@ final class Responses implements LoopHost.Flushable {
     /** True if a file region is among the unflushed parts. */
     private boolean regions;
 
+    /** The newest response that the socket has not taken whole; null if there is none. */
+    private Progress sending;
+
+    /** The moment at which the last response was sent, in nanoseconds. */
+    private long sentAt = Long.MIN_VALUE;
+
     Responses(Connection connection, ChannelHandlerContext context, NetSettings settings) {
         this.connection = connection;
         this.context = context;
         this.settings = settings;
+    }
+
+    /** Returns the stamps for a request whose frame is complete now. */
+    Progress received() {
+        long now = System.nanoTime();
+        Progress progress = new Progress();
+        progress.received(connection.host().counts().watch().unreadSince(sentAt, now), now);
+        return progress;
+    }
+
+    /** Reports a response that waits for its client to read. Called every few seconds. */
+    void review() {
+        if (sending != null) {
+            connection.host().counts().stillSending(sending, System.nanoTime());
+        }
     }
 
     /** Counts a call as outstanding, and gives it its place in the order of responses. */
@@ -66,6 +88,7 @@ final class Responses implements LoopHost.Flushable {
     void answered(ConnectionCall call, List<Object> parts) {
         if (!connection.open()) {
             release(parts);
+            call.stamps().finish();
             return;
         }
         call.answer(parts);
@@ -76,6 +99,8 @@ final class Responses implements LoopHost.Flushable {
 
     private void writeReady() {
         while (!inPortions && !calls.isEmpty() && calls.peekFirst().ready()) {
+            sending = calls.peekFirst().stamps();
+            sending.released(System.nanoTime());
             List<Object> portion = calls.peekFirst().takePortion(PARTS_AT_A_TIME);
             if (portion == null) {
                 write(calls.pollFirst());
@@ -94,18 +119,23 @@ final class Responses implements LoopHost.Flushable {
     private void portionSent() {
         inPortions = false;
         if (connection.open()) {
-            connection.idleWatch().used();
+            connection.idleWatch().used(System.nanoTime());
             writeReady();
         }
     }
 
     private void write(ConnectionCall call) {
-        long bytes = call.bytes() + call.answerBytes();
+        Progress progress = call.stamps();
+        progress.heldBytes = call.bytes() + call.answerBytes();
         List<Object> parts = call.takeAnswer();
         if (parts.isEmpty()) {
-            letGo(bytes);
+            progress.finish();
+            letGo(progress.heldBytes);
+        } else if (call == closing) {
+            write(parts).addListener(ChannelFutureListener.CLOSE);
+            progress.finish();
         } else {
-            write(parts).addListener(call == closing ? ChannelFutureListener.CLOSE : new Sent(bytes));
+            write(parts).addListener(progress);
         }
     }
 
@@ -123,18 +153,28 @@ final class Responses implements LoopHost.Flushable {
         return last;
     }
 
-    /** Counts a request as done once its response has been sent, or has failed to be sent. */
-    private final class Sent implements ChannelFutureListener {
-        private final long bytes;
+    /** Carries the stamps of a request, and counts it as done once its response has been sent, or has failed to be. */
+    final class Progress extends RequestStamps implements ChannelFutureListener {
+        /** The part of {@link #outstandingBytes} that belongs to this request and its response. */
+        private long heldBytes;
 
-        private Sent(long bytes) {
-            this.bytes = bytes;
-        }
+        private boolean finished;
 
         @Override
         public void operationComplete(ChannelFuture future) {
-            connection.idleWatch().used();
-            letGo(bytes);
+            finish();
+            connection.idleWatch().used(sentAt);
+            letGo(heldBytes);
+        }
+
+        /** Enters the request in the metrics, once, however it has ended. */
+        void finish() {
+            if (!finished) {
+                finished = true;
+                sending = sending == this ? null : sending;
+                sentAt = System.nanoTime();
+                connection.host().counts().finished(this, sentAt);
+            }
         }
     }
 

@@ -1,6 +1,8 @@
 package io.tidemark.broker.partition;
 
+import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.latency.Stamps;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.storage.log.BatchHeader;
@@ -22,6 +24,7 @@ class Append extends Work {
     private final OpenPartition partition;
     private final ClientWrites writes;
     private final ClientBatch batch;
+    private final Stamps stamps;
     private final short acks;
     private final long deadlineMs;
     private final int leaderEpoch;
@@ -58,6 +61,7 @@ class Append extends Work {
         this.partition = partition;
         this.writes = writes;
         this.batch = batch;
+        this.stamps = batch.stamps();
         this.acks = acks;
         this.deadlineMs = deadlineMs;
         this.leaderEpoch = leaderEpoch;
@@ -74,6 +78,7 @@ class Append extends Work {
     public final ReplicaEvent run() {
         partition.countForTopic(Counted.PRODUCE_REQUESTS, counted ? 0 : 1);
         counted = true;
+        partition.stamper.begins(stamps, partition.name(), partition.directory().path(), System.nanoTime());
         ErrorCode refusal = refusal();
         if (refusal != ErrorCode.NONE) {
             answer(refusal, -1, -1, null);
@@ -128,6 +133,7 @@ class Append extends Work {
     /** Returns the event for the replica; null if the batch is invalid, and has been answered. */
     private ReplicaEvent request(ProducerVerdict verdict) {
         if (invalid != null) {
+            partition.stamper.invalid(stamps);
             batch.answered(ErrorCode.UNKNOWN_SERVER_ERROR, -1, -1, invalid.getMessage(), invalid);
             batch.release();
             return null;
@@ -184,7 +190,19 @@ class Append extends Work {
     Runnable staged() {
         staged = true;
         appended();
-        return batch::release;
+        partition.stamper.staged(stamps, partition.log().stagedEndOffset());
+        return this::written;
+    }
+
+    private void written() {
+        partition.stamper.written(stamps);
+        batch.release();
+    }
+
+    /** Passes on the replica's answer. */
+    void answer(Effect.ProduceAnswered answer) {
+        partition.stamper.released(stamps);
+        answer(answer.error(), answer.baseOffset(), answer.logStart(), answer.message());
     }
 
     /** Answers the client. Releases the bytes if the log never referred to them. */
@@ -192,6 +210,7 @@ class Append extends Work {
         if (error != ErrorCode.NONE) {
             partition.countForTopic(Counted.FAILED_PRODUCES, 1);
         }
+        partition.stamper.answered(stamps);
         batch.answered(error, baseOffset, logStart, message, null);
         if (!staged) {
             batch.release();

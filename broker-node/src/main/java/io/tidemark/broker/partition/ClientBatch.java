@@ -1,5 +1,6 @@
 package io.tidemark.broker.partition;
 
+import io.tidemark.broker.latency.Stamps;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.metadata.ErrorCode;
@@ -28,6 +29,11 @@ public interface ClientBatch {
      * for topics with LogAppendTime, before {@link #answered} and instead of {@link #validated}.
      */
     default void stampedBefore(long logAppendTimeMs) {}
+
+    /** Returns the stamps that the partition fills in. Called once. Nobody reads those of a broker's own batch. */
+    default Stamps stamps() {
+        return new Stamps();
+    }
 
     /** Releases the bytes. Called once, whatever the outcome. */
     void release();

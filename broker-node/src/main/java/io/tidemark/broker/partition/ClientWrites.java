@@ -77,7 +77,7 @@ public final class ClientWrites {
     }
 
     void answer(Effect.ProduceAnswered answer) {
-        appends.remove(answer.token()).answer(answer.error(), answer.baseOffset(), answer.logStart(), answer.message());
+        appends.remove(answer.token()).answer(answer);
     }
 
     void answer(Effect.RecordsDeleted deleted) {

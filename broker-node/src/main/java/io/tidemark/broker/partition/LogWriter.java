@@ -2,6 +2,7 @@ package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.LogStore;
@@ -79,7 +80,10 @@ final class LogWriter {
             work.fail(e);
             return null;
         }
-        tellIfSlow(partition.loop().refreshTime().since(begun));
+        long tookMs = partition.loop().refreshTime().since(begun);
+        tellIfSlow(tookMs);
+        partition.loop().stalls().wrote(partition.directory().path(), tookMs * 1_000_000);
+        partition.stamper.wrote(System::nanoTime);
         releaseWritten();
         written = true;
         return synced() ? new ReplicaEvent.Unsynced(log.logEndOffset()) : new ReplicaEvent.Written(log.logEndOffset());
@@ -93,7 +97,7 @@ final class LogWriter {
     }
 
     /** True if appends count only once they are synced. */
-    private boolean synced() {
+    boolean synced() {
         return partition.settings().log().disk().synced();
     }
 
@@ -118,7 +122,7 @@ final class LogWriter {
                 synced()
                         ? partition.loop().syncs(partition.directory())
                         : partition.directory().workers().flushes(),
-                task::run,
+                synced() ? partition.timed(Cause.SYNC, task::run) : task::run,
                 problem -> flushed(task, problem));
     }
 

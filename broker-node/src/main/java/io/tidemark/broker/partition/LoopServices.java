@@ -1,5 +1,6 @@
 package io.tidemark.broker.partition;
 
+import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogName;
@@ -53,6 +54,9 @@ public interface LoopServices {
 
     /** B25: notes a slow write. All partitions of the loop have waited for it, and are told so in the next turn. */
     void wroteSlowly(long tookMs);
+
+    /** Returns the receiver for the times of writes, and of blocking work that requests wait for. */
+    LoopWatch stalls();
 
     Fetchers fetchers();
 

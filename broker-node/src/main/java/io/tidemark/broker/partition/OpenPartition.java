@@ -4,6 +4,8 @@ import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.core.replica.Effects;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.latency.BatchStamper;
+import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.partition.work.WorkOrder;
@@ -48,6 +50,7 @@ final class OpenPartition {
     private final LoopServices loop;
     private final ReplicaSettings replicaSettings;
     private final WorkOrder work;
+    final BatchStamper stamper = new BatchStamper();
     private Tally topicTally;
     /** The bytes that clients have written and read since the last {@link #takeLoad}. */
     private long bytesIn;
@@ -240,6 +243,25 @@ final class OpenPartition {
             Throwable problem = WorkOrder.problemOf(task);
             loop.post(() -> then.accept(problem));
         });
+    }
+
+    /** Wraps blocking work that requests wait for. Its time from now on, if that is long, is kept as a stall. */
+    WorkOrder.Blocking timed(Cause cause, WorkOrder.Blocking task) {
+        long from = System.nanoTime();
+        return () -> {
+            task.run();
+            loop.stalls().ended(cause, name, directory.path(), from, System.nanoTime());
+        };
+    }
+
+    /**
+     * Notes the follower that holds back the high watermark, before an event or a fetch that may move it.
+     *
+     * @param fetcher the follower whose fetch that is; -1 for an event
+     */
+    void noteAwaited(int fetcher) {
+        Replica.Holdup holdup = replica.holdup(loop.now());
+        stamper.awaited(Cause.FOLLOWER, holdup == null ? fetcher : holdup.follower(), holdup == null ? 0 : holdup.ms());
     }
 
     // ---- effects ----

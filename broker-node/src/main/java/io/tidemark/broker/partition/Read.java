@@ -5,6 +5,7 @@ import io.tidemark.broker.core.replica.Effects;
 import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.ReadVerdict;
 import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.broker.partition.work.Work;
@@ -83,6 +84,10 @@ final class Read extends Work {
     public ReplicaEvent run() {
         if (verdict == null) {
             partition.countForTopic(Counted.FETCH_REQUESTS, sink.isFetch() ? 1 : 0);
+            if (fetch instanceof Fetch.OfFollower follower) {
+                partition.noteAwaited(follower.replicaId());
+                partition.stamper.fetched(follower.replicaId(), offset, System::nanoTime);
+            }
             Effects effects = new Effects();
             verdict = partition.replica().read(partition.loop().now(), fetch, effects);
             partition.want(effects);
@@ -275,7 +280,8 @@ final class Read extends Work {
     /** Loads the records into memory on another thread, and then repeats the read. */
     private void warm(Runnable warm) {
         readIn = partition.directory();
-        partition.read(warm::run, this::repeat);
+        sink.cold(readIn.path());
+        partition.read(partition.timed(Cause.COLD_READ, warm::run), this::repeat);
     }
 
     private void repeat(Throwable problem) {

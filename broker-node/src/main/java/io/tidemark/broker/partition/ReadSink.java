@@ -4,12 +4,16 @@ import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Receives the result of one read: exactly one call besides {@link #settled}, {@link #compacted} and {@link #backlog}, on the partition loop. */
 public interface ReadSink {
     /** Called before the records are passed if waiting for later appends would add nothing to them. */
     default void settled() {}
+
+    /** Called before the records are passed if they had to be loaded from that directory. */
+    default void cold(Path directory) {}
 
     /** False if the receiver sends only some of the batches to a client, and counts their bytes itself. */
     default boolean sendsAll() {

@@ -3,6 +3,7 @@ package io.tidemark.broker.partition;
 import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.compaction.BatchBuilder;
@@ -100,6 +101,11 @@ public final class Turn implements WorkOrder.Owner {
     }
 
     private void tell(ReplicaEvent event) {
+        if (event instanceof ReplicaEvent.Written || event instanceof ReplicaEvent.ProduceRequested) {
+            partition.stamper.awaited(writer.synced() ? Cause.SYNC : Cause.BUSY, -1, 0);
+        } else {
+            partition.noteAwaited(-1);
+        }
         partition.want(partition.replica().step(loop.now(), event));
         coordinator.retireMarkListeners();
         if (event instanceof ReplicaEvent.Written
@@ -167,6 +173,7 @@ public final class Turn implements WorkOrder.Owner {
             writes.answer(answer);
         } else if (effect instanceof Effect.HighWatermarkMoved moved) {
             partition.highWatermark(moved.highWatermark());
+            partition.stamper.highWatermarkMoved(partition.name(), loop.stalls(), System::nanoTime);
             coordinator.markMoved(moved.highWatermark());
         } else if (effect instanceof Effect.Notify notify) {
             loop.notifyWatchers(notify.watchers(), partition.id(), notify.data());
@@ -334,7 +341,7 @@ public final class Turn implements WorkOrder.Owner {
         } else if (effect instanceof Effect.Stage || effect instanceof Effect.StageFetched) {
             // The active segment is full.
             partition.wantAgain(effect);
-            work.pauseAtOnce(log::roll, () -> null);
+            work.pauseAtOnce(partition.timed(Cause.ROLL, log::roll), () -> null);
         } else {
             throw new IllegalStateException("nothing carries out " + effect);
         }

@@ -4,6 +4,8 @@ import static io.tidemark.broker.partition.traffic.Counted.CONSUMER_FETCHES_EXPI
 import static io.tidemark.broker.partition.traffic.Counted.FOLLOWER_FETCHES_EXPIRED;
 
 import io.tidemark.broker.core.replica.FetchSession;
+import io.tidemark.broker.latency.Cause;
+import io.tidemark.broker.latency.Stamps;
 import io.tidemark.broker.net.Allowance;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -174,6 +176,9 @@ final class FetchCall {
             return;
         }
         lookAgain = false;
+        if (stamps().isAwaitingRecords()) {
+            stamps().resumes(Cause.BUSY, System.nanoTime());
+        }
         looking = session.takeDirty();
         next = 0;
         advance();
@@ -222,6 +227,7 @@ final class FetchCall {
         } else if (lookAgain) {
             look();
         } else {
+            stamps().awaitsRecords(System.nanoTime());
             arm();
         }
     }
@@ -333,6 +339,10 @@ final class FetchCall {
             answer.put(partition, row);
         }
         result();
+    }
+
+    Stamps stamps() {
+        return call.stamps();
     }
 
     /** Returns the quotas to which this fetch is charged. */

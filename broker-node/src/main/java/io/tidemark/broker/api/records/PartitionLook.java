@@ -13,6 +13,7 @@ import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
+import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -47,6 +48,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     private CompactedTo compacted;
     /** See {@link ReadSink#backlog}; 0 if that was not called. Set before there is an outcome. */
     private long backlog;
+
+    /** See {@link ReadSink#cold}; null if that was not called. Set before there is an outcome. */
+    private Path coldIn;
 
     /**
      * @param loop the loop of the partition
@@ -130,6 +134,11 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     }
 
     @Override
+    public void cold(Path directory) {
+        coldIn = directory;
+    }
+
+    @Override
     public void compacted(CompactedTo told) {
         compacted = fetch.request().version() >= CompactionFields.FIRST_VERSION ? told : null;
     }
@@ -177,6 +186,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
                 }
                 if (compacted != null) {
                     partition.offers(compacted.bound());
+                }
+                if (slice != null) {
+                    fetch.stamps().read(host.name().topic(), host.name().partition(), coldIn);
                 }
                 fetch.found(partition, row, slice, limit, more, added);
             }

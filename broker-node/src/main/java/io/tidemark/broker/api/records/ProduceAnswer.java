@@ -1,6 +1,7 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.Gather;
+import io.tidemark.broker.latency.Stamps;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.traffic.Counted;
@@ -87,12 +88,17 @@ final class ProduceAnswer {
         return new RowOutcome(row);
     }
 
-    /** Enters the outcome of a batch in its row. */
-    private final class RowOutcome implements ProducedBatch.Outcome {
+    /** Enters the outcome of a batch in its row, and its stamps in the call. */
+    private final class RowOutcome extends Stamps implements ProducedBatch.Outcome {
         private final ProduceResponseData.PartitionProduceResponse row;
 
         private RowOutcome(ProduceResponseData.PartitionProduceResponse row) {
             this.row = row;
+        }
+
+        @Override
+        public Stamps stamps() {
+            return this;
         }
 
         @Override
@@ -119,6 +125,7 @@ final class ProduceAnswer {
                     } else {
                         row.setBaseOffset(base).setLogStartOffset(logStart).setLogAppendTimeMs(logAppendTimeMs);
                     }
+                    call.stamps().decidedBy(RowOutcome.this);
                     gather.oneDone();
                 }
             });

@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.records;
 
+import io.tidemark.broker.latency.Stamps;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.ClientBatch;
 import io.tidemark.broker.storage.log.BatchHeader;
@@ -64,6 +65,11 @@ final class ProducedBatch implements ClientBatch {
                 long logAppendTimeMs,
                 String message,
                 RuntimeException cause);
+
+        /** See {@link ClientBatch#stamps}. */
+        default Stamps stamps() {
+            return new Stamps();
+        }
 
         /** Adds to the time spent on the validation of the request's batches, and returns the sum. */
         default long validatedFor(long nanos) {
@@ -292,6 +298,11 @@ final class ProducedBatch implements ClientBatch {
     @Override
     public void stampedBefore(long logAppendTimeMs) {
         this.logAppendTimeMs = logAppendTimeMs;
+    }
+
+    @Override
+    public Stamps stamps() {
+        return outcome.stamps();
     }
 
     @Override

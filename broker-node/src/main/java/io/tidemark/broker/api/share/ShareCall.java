@@ -5,11 +5,14 @@ import io.tidemark.broker.coordinator.share.MemberSlot;
 import io.tidemark.broker.coordinator.share.Queues;
 import io.tidemark.broker.coordinator.share.ShareContext;
 import io.tidemark.broker.core.share.Demand;
+import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.EarliestTimer;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.security.access.Rights;
+import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -178,12 +181,19 @@ final class ShareCall {
             fetching &= waits;
             if (!fetching && unanswered == 0) {
                 respond();
+            } else if (fetching) {
+                call.stamps().awaitsRecords(System.nanoTime());
+            } else {
+                call.stamps().resumes(Cause.COORDINATOR, System.nanoTime());
             }
         }
     }
 
     private void look(ShareSession.Entry entry) {
         looking = true;
+        if (call.stamps().isAwaitingRecords()) {
+            call.stamps().resumes(Cause.BUSY, System.nanoTime());
+        }
         Errors refusal = refusal(entry.name);
         if (refusal != Errors.NONE) {
             session.giveUpSeat(entry);
@@ -208,6 +218,8 @@ final class ShareCall {
         if (!outcome.ranges().isEmpty()) {
             served.add(entry);
             answer.acquired(entry.name, outcome);
+            TopicState topic = queues.context().image().get().topic(KafkaIds.topicId(entry.name.topic()));
+            call.stamps().read(topic == null ? null : topic.name(), entry.name.partition(), null);
             waits = false;
             fetching &= answer.records() < request.fetch.maxRecords() && answer.bytes() < maxBytes;
         } else if (outcome.tooFewBytes() > 0) {

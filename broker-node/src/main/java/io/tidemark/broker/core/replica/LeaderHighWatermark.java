@@ -5,6 +5,8 @@ package io.tidemark.broker.core.replica;
  * bound that was reported to the controllers.
  */
 final class LeaderHighWatermark {
+    private static final long HOLDUP_MS = 10;
+
     private final LeaderState leader;
     private final LogView log;
     private final Watchers watchers;
@@ -84,5 +86,25 @@ final class LeaderHighWatermark {
     /** When the high watermark last moved, or records were first written above it; monotonic milliseconds. */
     long sinceMs() {
         return sinceMs;
+    }
+
+    /**
+     * See {@link Replica#holdup}. If no follower that counts is behind, the high watermark has waited for one that has
+     * just ceased to count, or that is missing for the min ISR.
+     */
+    Replica.Holdup holdup(long nowMs) {
+        if (log.highWatermark() >= log.end() || nowMs - sinceMs < HOLDUP_MS) {
+            return null;
+        }
+        int awaited = -1;
+        for (FollowerProgress follower : leader.followers().values()) {
+            long ahead = follower.end() - log.highWatermark();
+            if (ahead <= 0 && holders.include(follower, nowMs)) {
+                return new Replica.Holdup(follower.id, nowMs - sinceMs);
+            } else if (ahead == 0 || leader.underMinIsr() && !leader.isr().isr().contains(follower.id)) {
+                awaited = follower.id;
+            }
+        }
+        return awaited < 0 ? null : new Replica.Holdup(awaited, nowMs - sinceMs);
     }
 }

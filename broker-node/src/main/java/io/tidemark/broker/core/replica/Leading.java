@@ -102,6 +102,10 @@ final class Leading {
         return leader;
     }
 
+    Replica.Holdup holdup(long nowMs) {
+        return mark.holdup(nowMs);
+    }
+
     IsrState isr() {
         return leader.isr();
     }

@@ -484,6 +484,14 @@ public final class Replica {
         return leading != null && leading.state().comparison().undecided();
     }
 
+    /** A follower that has kept the high watermark where it is for that time. */
+    public record Holdup(int follower, long ms) {}
+
+    /** Returns null unless this replica leads, and its high watermark has waited for a follower for 10 ms or more. */
+    public Holdup holdup(MonoTime now) {
+        return leading == null ? null : leading.holdup(now.ms());
+    }
+
     /** True if a reassignment is adding this replica and is not complete. */
     public boolean isAdded() {
         return state != null && state.adding().contains(settings.self());

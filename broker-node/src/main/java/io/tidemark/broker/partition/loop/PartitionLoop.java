@@ -1,6 +1,7 @@
 package io.tidemark.broker.partition.loop;
 
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.Fetchers;
 import io.tidemark.broker.partition.LogCreations;
 import io.tidemark.broker.partition.LoopServices;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.Timer;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -127,6 +129,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final PartitionLines lines = new PartitionLines();
     private Partitions partitions;
     private LoopFetchers fetchers;
+    private LoopWatch stalls = LoopWatch.none();
     private volatile TransactionLinks transactions;
     private volatile Waker waker = new ByHand();
     private volatile Thread thread;
@@ -167,6 +170,16 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     public void waker(Waker host) {
         this.waker = host;
+    }
+
+    /** Must be called before the first turn. */
+    public void stalls(LoopWatch ofHost) {
+        this.stalls = ofHost;
+    }
+
+    @Override
+    public LoopWatch stalls() {
+        return stalls;
     }
 
     public int index() {

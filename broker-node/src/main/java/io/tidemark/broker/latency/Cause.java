@@ -1,0 +1,44 @@
+package io.tidemark.broker.latency;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+
+/** The things that a slow request can have waited for. The names in lower case are labels of metrics and JSON values. */
+public enum Cause {
+    /** A garbage collection stopped the process. */
+    COLLECTION,
+    /** An event loop waited for writes to a log. */
+    WRITE,
+    /** An event loop was due and did not run: its process was suspended, or others had the processors. */
+    NO_PROCESSOR,
+    /** An event loop computed. */
+    BUSY,
+    /** A log began a new segment. */
+    ROLL,
+    /** A log with {@code log.durability=fsync} was synced. */
+    SYNC,
+    /** Records far from the end of a log were loaded and verified. */
+    COLD_READ,
+    /** The high watermark waited for a follower. */
+    FOLLOWER,
+    /** The partition did other work first, such as the start of a leader epoch. */
+    PARTITION,
+    /** The coordinator of a group or transaction had not answered yet. */
+    COORDINATOR,
+    /** An earlier request of the same connection had to be answered first. */
+    EARLIER_REQUEST,
+    /** The socket took no more of the response. */
+    CLIENT,
+    /** A quota muted the connection. */
+    QUOTA;
+
+    /** True if this stops a whole event loop, and not just one partition or request. */
+    public boolean stopsLoop() {
+        return compareTo(BUSY) <= 0;
+    }
+
+    @JsonValue
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
