@@ -1,12 +1,13 @@
 package io.tidemark.node;
 
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.management.AttributeNotFoundException;
 import javax.management.MBeanAttributeInfo;
 import javax.management.MBeanInfo;
 
-/** Exposes one metric through JMX with the attributes of Kafka's MBeans: {@code Value}, or those of a meter. */
+/** Exposes one metric through JMX with the attributes of Kafka's MBeans: those of a gauge, a meter or a histogram. */
 final class MetricBean extends ReadOnlyBean {
     private static final MBeanInfo GAUGE = info(attribute("Value", Number.class));
     private static final MBeanInfo METER = info(
@@ -18,13 +19,15 @@ final class MetricBean extends ReadOnlyBean {
             attribute("RateUnit", TimeUnit.class));
 
     private final Supplier<Metric> current;
-    /** Null for a gauge. */
+    private final MBeanInfo info;
+    /** Null unless the metric is a meter. */
     private final MeterRates rates;
 
     /** @param current returns the current value, or the last known one if the metric no longer exists */
     MetricBean(Metric first, Supplier<Metric> current) {
         this.current = current;
         this.rates = first.counts() ? new MeterRates(first.value().longValue()) : null;
+        this.info = infoOf(first);
     }
 
     void tick(Metric metric) {
@@ -35,10 +38,15 @@ final class MetricBean extends ReadOnlyBean {
 
     @Override
     public Object getAttribute(String attribute) throws AttributeNotFoundException {
-        if (rates == null && attribute.equals("Value")) {
-            return current.get().value();
-        } else if (rates == null) {
-            throw new AttributeNotFoundException(attribute);
+        if (rates == null) {
+            Metric now = current.get();
+            Map<String, Number> values = now.distribution() == null
+                    ? Map.of("Value", now.value())
+                    : now.distribution().attributes();
+            if (!values.containsKey(attribute)) {
+                throw new AttributeNotFoundException(attribute);
+            }
+            return values.get(attribute);
         }
         return switch (attribute) {
             case "Count" -> current.get().value();
@@ -53,7 +61,16 @@ final class MetricBean extends ReadOnlyBean {
 
     @Override
     public MBeanInfo getMBeanInfo() {
-        return rates == null ? GAUGE : METER;
+        return info;
+    }
+
+    private static MBeanInfo infoOf(Metric metric) {
+        if (metric.distribution() == null) {
+            return metric.counts() ? METER : GAUGE;
+        }
+        return info(metric.distribution().attributes().entrySet().stream()
+                .map(entry -> attribute(entry.getKey(), entry.getValue().getClass()))
+                .toArray(MBeanAttributeInfo[]::new));
     }
 
     private static MBeanAttributeInfo attribute(String name, Class<?> type) {

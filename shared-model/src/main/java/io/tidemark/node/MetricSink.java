@@ -14,7 +14,7 @@ public interface MetricSink {
         return true;
     }
 
-    /** False if only the names of gauges are used. A source may then give them any value, instead of computing it. */
+    /** False if only the names of gauges and histograms are used. A source may then give them any value, instead of computing it. */
     default boolean wantsGaugeValues() {
         return true;
     }
@@ -35,11 +35,21 @@ public interface MetricSink {
 
     /** Adds a state, which is a word. */
     default void state(MetricName name, String value) {
-        put(new Metric(name, 1, false, value));
+        put(new Metric(name, 1, false, value, null));
     }
 
     /** Adds the number of events since the process started. The name ends in {@code PerSec}. */
     default void count(MetricName name, long value) {
         put(new Metric(name, value, true));
+    }
+
+    /** Adds a sum since the process started that has fractions, such as seconds. */
+    default void count(MetricName name, double value) {
+        put(new Metric(name, value, true));
+    }
+
+    /** Adds a histogram. Prometheus gets its percentiles with the label {@code quantile}, and its {@code _count}. */
+    default void histogram(MetricName name, Distribution value) {
+        put(new Metric(name, value.count(), false, null, value));
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.node;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Writes metrics in the text format 0.0.4 of Prometheus, in which all values of one name must be consecutive. */
 final class PrometheusText {
@@ -14,7 +15,7 @@ final class PrometheusText {
 
     static String of(List<Metric> metrics) {
         List<Line> lines = metrics.stream()
-                .map(metric -> new Line(metric.name().prometheusName(), metric))
+                .mapMulti(PrometheusText::lines)
                 // The sort is stable, so the values of one name keep the order of their source.
                 .sorted(Comparator.comparing(Line::name))
                 .toList();
@@ -30,6 +31,20 @@ final class PrometheusText {
             text.append(' ').append(line.metric.value()).append('\n');
         }
         return text.toString();
+    }
+
+    /** A histogram becomes gauges and a counter, as with Kafka's exporter. */
+    private static void lines(Metric metric, Consumer<Line> lines) {
+        String name = metric.name().prometheusName();
+        if (metric.distribution() == null) {
+            lines.accept(new Line(name, metric));
+            return;
+        }
+        metric.distribution()
+                .percentiles()
+                .forEach((digits, value) -> lines.accept(new Line(
+                        name, new Metric(metric.name().with("quantile", "0." + digits), value, false))));
+        lines.accept(new Line(name + "_count", new Metric(metric.name(), metric.value(), true)));
     }
 
     /** A word becomes a label with the name of the metric. */
