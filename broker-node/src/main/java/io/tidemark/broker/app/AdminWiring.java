@@ -1,8 +1,10 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.admin.AdminApis;
+import io.tidemark.broker.api.admin.DeletedTopicsHandler;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.config.BrokerConfig;
+import io.tidemark.model.metadata.OwnResource;
 
 /**
  * The {@link Part} of a broker that registers the handlers of the admin APIs, which describe and change the cluster.
@@ -33,6 +35,12 @@ record AdminWiring(
                         config.shown(),
                         config.security().authorizer().isPresent(),
                         threads.blocking()),
-                disks.requests());
+                disks.requests(),
+                registry.resources());
+        registry.resources()
+                .register(
+                        OwnResource.DELETED,
+                        new DeletedTopicsHandler(
+                                broker.image(), coordinators.groupConfigs().offsetsRetentionMs()));
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import com.google.common.math.LongMath;
+import io.tidemark.broker.api.admin.BalanceHandler;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -12,6 +13,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.MonoClock;
@@ -69,6 +71,7 @@ final class BalanceWiring implements Part {
 
     @Override
     public void register(Registry registry) {
+        registry.resources().register(OwnResource.BALANCE, new BalanceHandler(broker.image(), link));
         registry.jobs().every(LOOK_MS, "report the loads to the balancer", this::look);
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.ClusterFeatures;
+import io.tidemark.broker.api.OwnHandlers;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.LinkSettings;
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
@@ -155,7 +156,7 @@ public final class Broker {
                 .features(new ClusterFeatures(
                         config.transactions().version(),
                         coordinators.shares().context().settings().version()));
-        parts.register(new Registry(apis, health, jobs, network.reception()));
+        parts.register(new Registry(apis, new OwnHandlers(), health, jobs, network.reception()));
         this.endpoints = network.bind(quotas.around(interference.around(apis.build())));
     }
 

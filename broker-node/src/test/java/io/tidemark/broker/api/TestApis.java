@@ -42,7 +42,8 @@ public final class TestApis {
         Path data = Path.of("/data");
         DiskConfig disk = new DiskConfig(List.of(data), data, 30_000, -1, true, "", Long.MAX_VALUE);
         // These brokers have no logs, and take no orders about disks.
-        return AdminApis.register(apis, broker, new DiskRequests(brokerId, disk, broker.image(), null));
+        return AdminApis.register(
+                apis, broker, new DiskRequests(brokerId, disk, broker.image(), null), new OwnHandlers());
     }
 
     private static AdminApis.Environment environment(FakeQuorum quorum, int brokerId) {

@@ -75,7 +75,7 @@ class PartsTest {
 
     @Test
     void partsRegisterStartAndReceiveImagesFromFirstToLast() throws Exception {
-        parts.register(new Registry(null, null, null, null));
+        parts.register(new Registry(null, null, null, null, null));
         parts.start();
         parts.onImage(null, Removal.DELETE);
         assertThat(calls)

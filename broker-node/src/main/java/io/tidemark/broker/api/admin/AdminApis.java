@@ -1,6 +1,7 @@
 package io.tidemark.broker.api.admin;
 
 import io.tidemark.broker.api.ApiDispatcher;
+import io.tidemark.broker.api.OwnHandlers;
 import io.tidemark.broker.controllers.MetadataWaiter;
 import io.tidemark.broker.controllers.QuorumMembership;
 import io.tidemark.broker.controllers.QuorumPort;
@@ -42,7 +43,8 @@ public final class AdminApis {
             Executor blocking) {}
 
     /** Registers the APIs that need no partition. */
-    public static ApiDispatcher.Builder register(ApiDispatcher.Builder apis, Environment broker, DiskRequests disks) {
+    public static ApiDispatcher.Builder register(
+            ApiDispatcher.Builder apis, Environment broker, DiskRequests disks, OwnHandlers resources) {
         TopicAutoCreation autoCreation = new TopicAutoCreation(broker.quorum(), broker.autoTopicCreation());
         QuorumRequest quorum = new QuorumRequest(broker.quorum(), broker.waiter());
         TopicConfigs topicConfigs =
@@ -55,12 +57,7 @@ public final class AdminApis {
                 broker.groups(),
                 new Cordons(broker.brokerId(), disks.config(), image, broker.waiter()),
                 broker.brokerId());
-        OwnRequests own = new OwnRequests(
-                image,
-                quorum,
-                broker.members(),
-                new UndoAccess(broker.groups().offsetsRetentionMs()),
-                broker.blocking());
+        OwnRequests own = new OwnRequests(resources, quorum, broker.blocking());
         return registerAccess(apis, broker, new AccessChanges(quorum, image))
                 .register(
                         ApiKeys.METADATA,

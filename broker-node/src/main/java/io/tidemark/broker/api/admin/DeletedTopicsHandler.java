@@ -1,6 +1,7 @@
 package io.tidemark.broker.api.admin;
 
 import com.google.common.collect.Lists;
+import io.tidemark.broker.api.OwnHandler;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -12,24 +13,33 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.Requester;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Lists the deleted topics that a client may see, and checks its rights to restore or purge one (R7.85). {@link
- * OwnRequests} calls it, and submits the resulting command to the controllers.
+ * Serves the resource {@link OwnResource#DELETED}: lists the deleted topics that a client may see, and checks its rights
+ * to restore or purge one (R7.85).
  *
  * @param offsetsMs how long the saved offsets stay after a restore
  */
-record UndoAccess(long offsetsMs) {
-    /** The newest first. */
-    List<OwnResource.DeletedTopic> list(ClusterImage image, Rights rights) {
-        return Lists.reverse(image.undo().deletions()).stream()
+public record DeletedTopicsHandler(Supplier<ClusterImage> images, long offsetsMs) implements OwnHandler {
+    /** Admits every client, because the rights are checked for each topic. */
+    @Override
+    public void authorize(Rights rights, AclOperation operation) {}
+
+    /** Lists the newest deletion first. */
+    @Override
+    public CompletionStage<List<OwnResource.DeletedTopic>> describe(Rights rights) {
+        ClusterImage image = images.get();
+        return CompletableFuture.completedFuture(Lists.reverse(image.undo().deletions()).stream()
                 .filter(deletion -> sees(image, rights, deletion))
                 .map(deletion -> row(image, deletion))
-                .toList();
+                .toList());
     }
 
     private static boolean sees(ClusterImage image, Rights rights, Deletion deletion) {
@@ -78,8 +88,9 @@ record UndoAccess(long offsetsMs) {
         return partitions.flatMap(state -> state.replicas().stream()).distinct().sorted();
     }
 
-    /** Throws the ApiException that the client receives. */
-    QuorumCommand command(ClusterImage image, Rights rights, String client, String verb, String value) {
+    @Override
+    public QuorumCommand order(Rights rights, String client, String verb, String value) {
+        ClusterImage image = images.get();
         String[] words = value.split(" ", 2);
         boolean purges = verb.equals(OwnResource.PURGE);
         if (!purges

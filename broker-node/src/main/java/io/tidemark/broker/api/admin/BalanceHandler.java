@@ -1,0 +1,79 @@
+package io.tidemark.broker.api.admin;
+
+import com.google.common.primitives.Ints;
+import io.tidemark.broker.api.OwnHandler;
+import io.tidemark.broker.controllers.QuorumMembership;
+import io.tidemark.broker.security.access.Rights;
+import io.tidemark.model.metadata.BalanceReport;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.model.metadata.QuorumCommand;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Serves the resource {@link OwnResource#BALANCE} for {@code tidemark balance}, {@code tidemark retire} and the console.
+ * It fetches the balancer's report from the active controller, and takes the orders to retire a broker or unpin topics.
+ */
+public record BalanceHandler(Supplier<ClusterImage> image, QuorumMembership controllers) implements OwnHandler {
+    /** An obstacle that names a partition begins with it. */
+    private static final Pattern PARTITION = Pattern.compile("^(?:deleted )?([\\w.-]+)-\\d+(?= )");
+
+    @Override
+    public CompletionStage<BalanceReport> describe(Rights rights) {
+        requireLevel();
+        return controllers.balance().handle((report, failure) -> {
+            if (failure != null) {
+                throw Errors.REQUEST_TIMED_OUT.exception(
+                        "the balancer runs on the active controller, and none answers; check the controllers");
+            }
+            return visible(report, rights);
+        });
+    }
+
+    /** Leaves out the names of the topics that the client may not describe. */
+    private static BalanceReport visible(BalanceReport report, Rights rights) {
+        Predicate<String> sees =
+                topic -> rights.has(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.substring(topic.indexOf(' ') + 1));
+        return new BalanceReport(
+                report.mode(),
+                report.brokers(),
+                report.moves().stream().filter(move -> sees.test(move.topic())).toList(),
+                report.bytesLeft(),
+                report.secondsLeft(),
+                report.pinned(),
+                report.obstacles().stream()
+                        .map(words -> PARTITION
+                                .matcher(words)
+                                .replaceFirst(found -> sees.test(found.group(1)) ? found.group() : "a partition"))
+                        .toList());
+    }
+
+    @Override
+    public QuorumCommand order(Rights rights, String client, String verb, String value) {
+        requireLevel();
+        Integer broker = Ints.tryParse(value);
+        if (verb.equals(OwnResource.UNPIN)) {
+            return new QuorumCommand.Unpin(value, client);
+        } else if (broker == null
+                || !Set.of(OwnResource.RETIRE, OwnResource.KEEP).contains(verb)) {
+            throw Errors.INVALID_REQUEST.exception(
+                    OwnResource.BALANCE + " takes retire=BROKER, keep=BROKER or unpin=TOPIC");
+        }
+        return new QuorumCommand.RetireBroker(broker, verb.equals(OwnResource.RETIRE), client);
+    }
+
+    private void requireLevel() {
+        String tooOld = MetadataLevel.balancerProblem(image.get().level());
+        if (tooOld != null) {
+            throw Errors.INVALID_REQUEST.exception(tooOld);
+        }
+    }
+}
