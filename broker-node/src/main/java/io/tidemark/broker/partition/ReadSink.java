@@ -32,10 +32,15 @@ public interface ReadSink {
     default void backlog(long bytes) {}
 
     /**
+     * Receives records of which none must be dropped. A receiver implements either this method or, if it may read with
+     * read_committed, {@link #readCommitted}.
+     *
      * @param slice whole batches, which the receiver must release; null if there is nothing to read now
      * @param more true if there are more readable records behind those returned
      */
-    void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart);
+    default void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
+        readCommitted(slice, more, highWatermark, stableOffset, logStart, List.of());
+    }
 
     /**
      * Takes the place of {@link #read} if the consumer reads with read_committed and must drop records.

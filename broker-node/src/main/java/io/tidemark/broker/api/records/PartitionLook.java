@@ -149,11 +149,6 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     }
 
     @Override
-    public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
-        readCommitted(slice, more, highWatermark, stableOffset, logStart, List.of());
-    }
-
-    @Override
     public void readCommitted(
             FileSlice slice,
             boolean more,

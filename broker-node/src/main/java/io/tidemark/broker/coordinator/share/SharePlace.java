@@ -70,11 +70,6 @@ record SharePlace(
         }
 
         @Override
-        public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
-            readCommitted(slice, more, highWatermark, stableOffset, logStart, List.of());
-        }
-
-        @Override
         public void readCommitted(
                 FileSlice slice,
                 boolean more,

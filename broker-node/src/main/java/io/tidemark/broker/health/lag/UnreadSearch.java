@@ -96,11 +96,6 @@ final class UnreadSearch implements ReadSink {
     }
 
     @Override
-    public void read(FileSlice slice, boolean more, long highWatermark, long stableOffset, long logStart) {
-        readCommitted(slice, more, highWatermark, stableOffset, logStart, List.of());
-    }
-
-    @Override
     public void readCommitted(
             FileSlice slice,
             boolean more,
