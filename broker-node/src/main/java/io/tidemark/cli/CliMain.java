@@ -9,6 +9,7 @@ import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Terminal;
 import io.tidemark.cli.disk.DiskCommands;
 import io.tidemark.cli.group.GroupCommands;
+import io.tidemark.cli.latency.Latency;
 import io.tidemark.cli.record.Consume;
 import io.tidemark.cli.record.Produce;
 import io.tidemark.cli.topic.TopicCommands;
@@ -45,6 +46,8 @@ public final class CliMain implements Terminal.Owner {
             GroupCommands.class,
             "balance",
             Balance.class,
+            "latency",
+            Latency.class,
             "retire",
             Retire.class,
             "disk",

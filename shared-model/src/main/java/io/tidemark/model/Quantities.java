@@ -38,4 +38,11 @@ public final class Quantities {
         }
         return hours < 24 ? hours + " h " + minutes % 60 + " min" : hours / 24 + " d " + hours % 24 + " h";
     }
+
+    /** {@code 0.4 ms}, {@code 212 ms}, {@code 20.5 s}. */
+    public static String millis(double ms) {
+        return ms >= 10_000
+                ? String.format(Locale.ROOT, "%.1f s", ms / 1_000)
+                : String.format(Locale.ROOT, ms < 9.95 ? "%.1f ms" : "%.0f ms", ms);
+    }
 }

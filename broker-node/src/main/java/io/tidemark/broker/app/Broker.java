@@ -125,10 +125,10 @@ public final class Broker {
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new TelemetryWiring(broker));
-        parts.add(new LatencyWiring(broker, network));
+        LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
         parts.add(new FigureWiring(broker, partitions, coordinators, network));
         parts.add(new PageWiring(
-                broker, partitions, coordinators.watch(), coordinators.shares().watch()));
+                broker, partitions, coordinators.watch(), coordinators.shares().watch(), latency));
         this.console = parts.add(new ConsoleWiring(
                 broker,
                 secured,

@@ -1,26 +1,68 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.health.latency.LatencySurvey;
+import io.tidemark.broker.health.latency.RequestMetrics;
+import io.tidemark.broker.latency.LatencyReport;
 import io.tidemark.broker.latency.RequestTimes;
+import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.config.NetworkConfig;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.Page;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The {@link Part} that keeps the times of requests, and offers them as metrics and as explanations. */
 final class LatencyWiring implements Part {
     private static final long TICK_MS = 1_000;
 
+    /** Shorter than the time for which the console waits for the answer to {@code why}. */
+    private static final long WHY_PATIENCE_MS = 700;
+
     private final BrokerContext broker;
     private final RequestTimes times;
+    private final LatencySurvey survey;
 
-    LatencyWiring(BrokerContext broker, NetworkWiring network) {
+    LatencyWiring(BrokerContext broker, NetworkWiring network, Partitions partitions) {
         this.broker = broker;
         this.times = network.server().times();
+        this.survey = new LatencySurvey(broker.id(), broker.image(), network.relay("latency", partitions));
     }
 
     @Override
     public void register(Registry registry) {
         registry.jobs().every(TICK_MS, "add up the times of requests", () -> times.tick(System.nanoTime()));
+        registry.questions()
+                .answer(
+                        LatencySurvey.QUESTION,
+                        wanted -> CompletableFuture.completedFuture(times.report(wanted, System.nanoTime())));
+        registry.health().add(new RequestMetrics(broker.id(), times));
+        registry.health().add("/latency", this::page);
+    }
+
+    private Page.Answer page(Map<String, String> query) {
+        try {
+            return new Page.Answer(
+                    200,
+                    "application/json",
+                    Question.json(times.report(LatencySurvey.wanted(query::get), System.nanoTime())) + "\n",
+                    Map.of());
+        } catch (IllegalArgumentException e) {
+            return Page.Answer.text(400, e.getMessage() + "\n");
+        }
+    }
+
+    /** Returns the line for {@code why}. Only a broker that has had slow requests asks the others for their stalls. */
+    Optional<String> ofPartition(LogName name) {
+        LatencyReport.Wanted wanted = new LatencyReport.Wanted(60_000, name.topic(), name.partition(), null);
+        return times.report(wanted, System.nanoTime()).kinds().stream().anyMatch(kind -> kind.slow() > 0)
+                ? Optional.of(
+                        "last minute: " + survey.take(wanted, WHY_PATIENCE_MS).verdict())
+                : Optional.empty();
     }
 
     @Override

@@ -17,7 +17,12 @@ import java.util.stream.Stream;
  * Adds {@code /why} and {@code /warnings} to the health port. They have a {@link Part} of their own because they
  * combine the state of several others.
  */
-record PageWiring(BrokerContext broker, Partitions partitions, CoordinatorWatch coordinators, QueueWatch queues)
+record PageWiring(
+        BrokerContext broker,
+        Partitions partitions,
+        CoordinatorWatch coordinators,
+        QueueWatch queues,
+        LatencyWiring latency)
         implements Part {
     @Override
     public void register(Registry registry) {
@@ -35,7 +40,8 @@ record PageWiring(BrokerContext broker, Partitions partitions, CoordinatorWatch 
                 health.machine(),
                 coordinators,
                 queues,
-                setAside);
+                setAside,
+                latency::ofPartition);
         health.add(WhyPage.PATH, why);
         registry.questions().answer(WhyPage.QUESTION, wanted -> CompletableFuture.completedFuture(why.tell(wanted)));
         health.add(

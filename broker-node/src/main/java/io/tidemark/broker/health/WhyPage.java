@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -39,8 +40,11 @@ public final class WhyPage implements Page {
 
     public static final Question<Wanted, Told> QUESTION = new Question<>(-5, Wanted.class, Told.class);
 
-    /** @param ofBrokers false to omit how brokers have left, and the state of this one's machine and files */
-    public record Wanted(String topic, int partition, boolean ofBrokers) {}
+    /**
+     * @param ofBrokers false to omit how brokers have left, and the state of this one's machine and files
+     * @param ofClients false to omit the slow requests, whose causes may name clients and quotas
+     */
+    public record Wanted(String topic, int partition, boolean ofBrokers, boolean ofClients) {}
 
     /** The text of the page, in the parts that need different rights: by transactional id, and by share group. */
     public record Told(String role, String text, Map<String, String> transactions, Map<String, String> shareGroups) {
@@ -66,6 +70,9 @@ public final class WhyPage implements Page {
     private final QueueWatch queues;
     private final SetAsideReport setAside;
 
+    /** Returns a sentence about the partition's slow requests of the last minute, if this broker has had any. */
+    private final Function<LogName, Optional<String>> slowRequests;
+
     /** @param departures as far as this broker has received the entries about them */
     public WhyPage(
             int brokerId,
@@ -75,7 +82,9 @@ public final class WhyPage implements Page {
             SlowMachine machine,
             CoordinatorWatch coordinators,
             QueueWatch queues,
-            SetAsideReport setAside) {
+            SetAsideReport setAside,
+            Function<LogName, Optional<String>> slowRequests) {
+        this.slowRequests = slowRequests;
         this.queues = queues;
         this.setAside = setAside;
         this.coordinators = coordinators;
@@ -96,7 +105,7 @@ public final class WhyPage implements Page {
         if ("json".equals(query.get("format"))) {
             return json(topic, partition);
         }
-        Told told = tell(new Wanted(topic, partition, true));
+        Told told = tell(new Wanted(topic, partition, true, true));
         return Answer.text(told.role().equals("unknown") ? 404 : 200, told.words(any -> true, any -> true))
                 .with(ROLE, told.role());
     }
@@ -115,6 +124,7 @@ public final class WhyPage implements Page {
                 coordinated(topic, state).stream()
                         .map(CoordinatedTransaction::json)
                         .toList());
+        slowRequests.apply(new LogName(topic, partition)).ifPresent(line -> facts.put("slowRequests", line));
         facts.put("setAside", setAside.json(new LogName(topic, partition)));
         facts.put(
                 "shareGroups",
@@ -161,6 +171,10 @@ public final class WhyPage implements Page {
             text += indented(disk.map(known -> where(known, cluster)).stream().toList())
                     + indented(standing == null ? List.of() : machine.warnings())
                     + indented(setAside.words(new LogName(wanted.topic(), wanted.partition())));
+        }
+        if (wanted.ofClients()) {
+            text += indented(slowRequests.apply(new LogName(wanted.topic(), wanted.partition())).stream()
+                    .toList());
         }
         return new Told(role, text, transactions, groups);
     }

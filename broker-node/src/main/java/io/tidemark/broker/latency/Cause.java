@@ -32,9 +32,9 @@ public enum Cause {
     /** A quota muted the connection. */
     QUOTA;
 
-    /** True if this stops a whole event loop, and not just one partition or request. */
-    public boolean stopsLoop() {
-        return compareTo(BUSY) <= 0;
+    /** True if such a stall of a follower makes its leaders wait. */
+    public boolean delaysReplication() {
+        return compareTo(SYNC) <= 0;
     }
 
     @JsonValue

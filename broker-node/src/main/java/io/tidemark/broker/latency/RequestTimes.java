@@ -1,5 +1,6 @@
 package io.tidemark.broker.latency;
 
+import io.tidemark.model.LatencySummary;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,8 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
  * latency} read them here. Thread-safe; no loop takes its lock.
  */
 public final class RequestTimes {
-    public static final long MINUTE_NANOS = 60_000_000_000L;
-    public static final long KEPT_NANOS = 60 * MINUTE_NANOS;
+    private static final long MINUTE_NANOS = 60_000_000_000L;
+    static final long KEPT_NANOS = LatencySummary.KEPT_MS * 1_000_000;
     static final long SLICE_NANOS = 5_000_000_000L;
 
     /** The median and the 99th percentile of {@link Measure#DELAY}. */

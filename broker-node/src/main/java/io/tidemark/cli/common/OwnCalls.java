@@ -3,6 +3,7 @@ package io.tidemark.cli.common;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.tidemark.model.LatencySummary;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.OwnResource;
@@ -47,6 +48,13 @@ public record OwnCalls(Cluster cluster) {
     public BalanceReport balance() throws IOException {
         return read(OwnResource.BALANCE, BalanceReport.class)
                 .orElseThrow(() -> new Failure("this cluster has no balancer: it runs Kafka, or an earlier Tidemark"));
+    }
+
+    /** @param query the parameters, as in a URL */
+    public LatencySummary latency(String query) throws IOException {
+        return read(OwnResource.LATENCY + "?" + query, LatencySummary.class)
+                .orElseThrow(() -> new Failure(
+                        "the broker that was asked measures no requests: it runs Kafka, or a Tidemark before 0.4"));
     }
 
     private <T> Optional<T> read(String resource, Class<T> type) throws IOException {

@@ -47,6 +47,7 @@ public final class Routes {
         get("cluster/status", Kind.PAGE, cluster::status);
         get("find", Kind.PAGE, cluster::find);
         get("charts", Kind.PAGE, charts::ofBrokers);
+        get("latency", Kind.PAGE, new LatencyApi(backend)::summary);
         get("brokers", Kind.PAGE, new BrokerApi(sources)::nodes);
         get("brokers/*/settings", Kind.PAGE, settings::ofBroker);
 

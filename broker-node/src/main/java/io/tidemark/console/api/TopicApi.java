@@ -119,7 +119,11 @@ record TopicApi(Sources sources) {
         Survey.Result<WhyPage.Told> told = sources.ask(
                 state.replicas(),
                 WhyPage.QUESTION,
-                new WhyPage.Wanted(topic.name(), state.id().partition(), user.seesCluster()));
+                new WhyPage.Wanted(
+                        topic.name(),
+                        state.id().partition(),
+                        user.seesCluster(),
+                        user.seesCluster() && user.seesEverything()));
         List<Explanation> brokers = new ArrayList<>();
         told.answers()
                 .forEach((broker, answer) -> brokers.add(new Explanation(

@@ -4,18 +4,15 @@ import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.security.access.Decisions;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.console.http.Refusal;
-import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.inspect.Sight;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -81,13 +78,7 @@ public final class User implements Sight {
 
     /** True if the user may read texts that can name any topic, group or transactional id. */
     public boolean seesEverything() {
-        Set<ResourceType> named = EnumSet.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
-        return !rights.limited()
-                || named.stream().allMatch(type -> sees(type, Acl.WILDCARD))
-                        && image.topics().values().stream().allMatch(topic -> topic(topic.name()))
-                        && image.access().acls().values().stream()
-                                .filter(acl -> named.contains(ResourceType.fromCode(acl.resourceType())))
-                                .allMatch(acl -> sees(ResourceType.fromCode(acl.resourceType()), acl.name()));
+        return rights.seesEverything(image);
     }
 
     @Override

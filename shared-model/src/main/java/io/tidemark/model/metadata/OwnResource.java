@@ -19,6 +19,9 @@ public final class OwnResource {
     /** Takes the id. */
     public static final String PURGE = "purge";
 
+    /** Describes as a {@link io.tidemark.model.LatencySummary}. Takes the parameters since, topic and client. */
+    public static final String LATENCY = "~latency";
+
     /** Describes as a {@link BalanceReport}. */
     public static final String BALANCE = "~balance";
     /** These take the id of a broker. */

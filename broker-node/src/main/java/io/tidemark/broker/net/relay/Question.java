@@ -33,6 +33,11 @@ public record Question<Q, A>(int id, Class<Q> asked, Class<A> answer) {
         }
     }
 
+    /** Returns an answer as text, for a page that shows the same. */
+    public static String json(Object answer) {
+        return Mapper.JSON.valueToTree(answer).toString();
+    }
+
     static <T> T read(byte[] written, Class<T> type) {
         try {
             return Mapper.JSON.readValue(written, Short.BYTES, written.length - Short.BYTES, type);

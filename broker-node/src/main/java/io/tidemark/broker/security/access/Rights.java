@@ -1,6 +1,10 @@
 package io.tidemark.broker.security.access;
 
+import io.tidemark.model.metadata.Acl;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -46,4 +50,17 @@ public interface Rights {
 
     /** False if this broker has no authorizer, so that every answer is true. */
     boolean limited();
+
+    /** True if the client may describe all topics, groups and transactional ids, and so read texts that name any. */
+    default boolean seesEverything(ClusterImage image) {
+        Set<ResourceType> named = EnumSet.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
+        return !limited()
+                || named.stream().allMatch(type -> has(AclOperation.DESCRIBE, type, Acl.WILDCARD))
+                        && image.topics().values().stream()
+                                .allMatch(topic -> has(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
+                        && image.access().acls().values().stream()
+                                .filter(acl -> named.contains(ResourceType.fromCode(acl.resourceType())))
+                                .allMatch(acl -> has(
+                                        AclOperation.DESCRIBE, ResourceType.fromCode(acl.resourceType()), acl.name()));
+    }
 }

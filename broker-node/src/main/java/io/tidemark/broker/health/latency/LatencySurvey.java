@@ -1,0 +1,58 @@
+package io.tidemark.broker.health.latency;
+
+import io.tidemark.broker.latency.LatencyReport;
+import io.tidemark.broker.latency.LatencyReport.Wanted;
+import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.Relay;
+import io.tidemark.broker.net.relay.Reply;
+import io.tidemark.model.LatencySummary;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.Moment;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Asks all brokers for their slow requests and stalls, for the command, the console and {@code why}. Its calls block. */
+public record LatencySurvey(int brokerId, Supplier<ClusterImage> image, Relay relay) {
+    public static final Question<Wanted, LatencyReport> QUESTION =
+            new Question<>(-6, Wanted.class, LatencyReport.class);
+
+    public static final String NEEDS_RIGHTS =
+            "slow requests name topics and clients; to read them, you need Describe on the cluster and on all topics, groups and transactional ids";
+
+    /** Reads the parameters {@code since}, {@code topic} and {@code client}. Throws IllegalArgumentException. */
+    public static Wanted wanted(Function<String, String> parameters) {
+        long sinceMs = Moment.length(Objects.requireNonNullElse(parameters.apply("since"), "1m"))
+                .map(Duration::toMillis)
+                .filter(ms -> ms > 0 && ms <= LatencySummary.KEPT_MS)
+                .orElseThrow(() -> new IllegalArgumentException("since needs a time of up to 1h, such as 30s or 15m"));
+        return new Wanted(sinceMs, parameters.apply("topic"), -1, parameters.apply("client"));
+    }
+
+    /** @param patienceMs a broker that takes longer is named as missing */
+    public LatencySummary take(Wanted wanted, long patienceMs) {
+        Map<Integer, Reply<LatencyReport>> replies = new TreeMap<>();
+        Map<Integer, String> missing = new TreeMap<>();
+        for (BrokerState broker : image.get().brokers().values()) {
+            if (broker.fenced() && broker.id() != brokerId) {
+                missing.put(broker.id(), "broker " + broker.id() + " is out of service");
+            } else {
+                replies.put(broker.id(), relay.ask(broker.id(), QUESTION, wanted));
+            }
+        }
+        Map<Integer, LatencyReport> reports = new TreeMap<>();
+        replies.forEach((broker, reply) -> {
+            try {
+                reports.put(broker, reply.await(patienceMs));
+            } catch (IOException e) {
+                missing.put(broker, e.getMessage());
+            }
+        });
+        return new LatencyJoin(wanted, reports, missing).summary();
+    }
+}
