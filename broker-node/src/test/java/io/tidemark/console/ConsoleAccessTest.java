@@ -16,6 +16,8 @@ import com.google.common.collect.Streams;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.console.api.Routes;
 import io.tidemark.console.cluster.Backend;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.node.OwnAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +84,11 @@ class ConsoleAccessTest {
                     .get();
 
     private static final List<Row> TABLE = Streams.concat(
+                    reads(
+                            (admin, user) -> new OwnAdmin(admin)
+                                    .describe(OwnResource.LATENCY)
+                                    .get(),
+                            "latency"),
                     reads(
                             (admin, user) -> admin.listTopics().names().get(),
                             "cluster",

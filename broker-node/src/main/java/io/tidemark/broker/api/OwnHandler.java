@@ -2,6 +2,7 @@ package io.tidemark.broker.api;
 
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.QuorumCommand;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -25,8 +26,10 @@ public interface OwnHandler {
     /**
      * Returns the value that the client receives as JSON. It must name no topic or group that the client may not
      * describe. Called on a thread that may block.
+     *
+     * @param parameters those that follow the name of the resource, as in a URL: {@code ~latency?since=5m}
      */
-    CompletionStage<?> describe(Rights rights);
+    CompletionStage<?> describe(Rights rights, Map<String, String> parameters);
 
     /**
      * Translates the order {@code verb=value} into a command for the controllers. Called on an event loop.

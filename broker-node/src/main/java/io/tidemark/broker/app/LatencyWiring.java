@@ -1,5 +1,7 @@
 package io.tidemark.broker.app;
 
+import com.google.common.util.concurrent.MoreExecutors;
+import io.tidemark.broker.health.latency.LatencyHandler;
 import io.tidemark.broker.health.latency.LatencySurvey;
 import io.tidemark.broker.health.latency.RequestMetrics;
 import io.tidemark.broker.latency.LatencyReport;
@@ -11,10 +13,12 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.config.NetworkConfig;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.Page;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** The {@link Part} that keeps the times of requests, and offers them as metrics and as explanations. */
 final class LatencyWiring implements Part {
@@ -26,10 +30,12 @@ final class LatencyWiring implements Part {
     private final BrokerContext broker;
     private final RequestTimes times;
     private final LatencySurvey survey;
+    private final Executor waiter;
 
     LatencyWiring(BrokerContext broker, NetworkWiring network, Partitions partitions) {
         this.broker = broker;
         this.times = network.server().times();
+        this.waiter = MoreExecutors.newSequentialExecutor(network.server().workers());
         this.survey = new LatencySurvey(broker.id(), broker.image(), network.relay("latency", partitions));
     }
 
@@ -41,6 +47,7 @@ final class LatencyWiring implements Part {
                         LatencySurvey.QUESTION,
                         wanted -> CompletableFuture.completedFuture(times.report(wanted, System.nanoTime())));
         registry.health().add(new RequestMetrics(broker.id(), times));
+        registry.resources().register(OwnResource.LATENCY, new LatencyHandler(survey, waiter));
         registry.health().add("/latency", this::page);
     }
 

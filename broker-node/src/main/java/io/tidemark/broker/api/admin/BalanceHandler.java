@@ -9,6 +9,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.QuorumCommand;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -27,7 +28,7 @@ public record BalanceHandler(Supplier<ClusterImage> image, QuorumMembership cont
     private static final Pattern PARTITION = Pattern.compile("^(?:deleted )?([\\w.-]+)-\\d+(?= )");
 
     @Override
-    public CompletionStage<BalanceReport> describe(Rights rights) {
+    public CompletionStage<BalanceReport> describe(Rights rights, Map<String, String> parameters) {
         requireLevel();
         return controllers.balance().handle((report, failure) -> {
             if (failure != null) {

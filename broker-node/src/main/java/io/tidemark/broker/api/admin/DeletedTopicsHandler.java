@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.Requester;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +35,7 @@ public record DeletedTopicsHandler(Supplier<ClusterImage> images, long offsetsMs
 
     /** Lists the newest deletion first. */
     @Override
-    public CompletionStage<List<OwnResource.DeletedTopic>> describe(Rights rights) {
+    public CompletionStage<List<OwnResource.DeletedTopic>> describe(Rights rights, Map<String, String> parameters) {
         ClusterImage image = images.get();
         return CompletableFuture.completedFuture(Lists.reverse(image.undo().deletions()).stream()
                 .filter(deletion -> sees(image, rights, deletion))

@@ -73,7 +73,7 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
                     .thenComposeAsync(
                             rights -> {
                                 handler.authorize(rights, AclOperation.DESCRIBE);
-                                return handler.describe(rights);
+                                return handler.describe(rights, OwnHandlers.parameters(name));
                             },
                             blocking)
                     .thenApplyAsync(value -> described(name, value), blocking)
