@@ -1,15 +1,14 @@
 package io.tidemark.broker.latency;
 
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
@@ -48,8 +47,6 @@ public class RequestStamps extends Stamps {
     /** The error codes of the response; null if it has only {@link #successes}. */
     Map<Errors, Integer> errors;
 
-    int successes;
-
     /** The end of the time that is in the history already, because the response is stuck in the socket. */
     long explainedTo = AT_ONCE;
 
@@ -86,23 +83,19 @@ public class RequestStamps extends Stamps {
 
     /** Notes the errors of the response. Kafka's method for that makes a map, which good writes and reads do without. */
     public final void outcome(AbstractResponse response) {
-        int codes = 0;
-        if (response instanceof ProduceResponse produce) {
-            for (ProduceResponseData.TopicProduceResponse rows : produce.data().responses()) {
-                for (int i = 0; i < rows.partitionResponses().size(); i++, successes++) {
-                    codes |= rows.partitionResponses().get(i).errorCode();
+        if (response instanceof FetchResponse fetch) {
+            int codes = fetch.data().errorCode();
+            int count = 1;
+            for (int i = 0; i < fetch.data().responses().size(); i++) {
+                List<FetchResponseData.PartitionData> rows =
+                        fetch.data().responses().get(i).partitions();
+                for (int row = 0; row < rows.size(); row++, count++) {
+                    codes |= rows.get(row).errorCode();
                 }
             }
-        } else if (response instanceof FetchResponse fetch) {
-            codes = fetch.data().errorCode();
-            successes++;
-            for (FetchResponseData.FetchableTopicResponse rows : fetch.data().responses()) {
-                for (int i = 0; i < rows.partitions().size(); i++, successes++) {
-                    codes |= rows.partitions().get(i).errorCode();
-                }
-            }
+            succeeded(codes == 0 ? count : 0);
         }
-        errors = codes != 0 || successes == 0 ? response.errorCounts() : null;
+        errors = successes == 0 ? response.errorCounts() : null;
     }
 
     public final void throttled(int ms, String byQuota) {

@@ -44,6 +44,13 @@ public class Stamps {
     int partition;
     Path directory;
 
+    /** The number of error codes in the response if all are known to be NONE; else 0. */
+    int successes;
+
+    public final void succeeded(int codes) {
+        successes = codes;
+    }
+
     /** Names a partition whose records are in the response. One that was read from the disk keeps precedence. */
     public final void read(String ofTopic, int number, Path coldIn) {
         if (coldIn != null || workCause != Cause.COLD_READ) {

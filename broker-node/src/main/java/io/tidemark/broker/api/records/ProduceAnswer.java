@@ -35,6 +35,9 @@ final class ProduceAnswer {
     private final long beganNanos = System.nanoTime();
     /** True if a partition has answered NOT_LEADER_OR_FOLLOWER, so that the response names its leader. */
     private boolean misdirected;
+
+    private int appended;
+    private boolean refused;
     /** Other loops add to it too. It is an estimate, so a lost update does no harm. */
     private long validationNanos;
 
@@ -81,6 +84,7 @@ final class ProduceAnswer {
         gather.home().tally().add(Counted.FAILED_PRODUCES, 1);
         boolean known = error != Errors.TRANSACTION_ABORTABLE || request().version() >= ABORTABLE_VERSION;
         row.setErrorCode((known ? error : Errors.INVALID_TXN_STATE).code()).setErrorMessage(message);
+        refused = true;
         misdirected |= error == Errors.NOT_LEADER_OR_FOLLOWER;
     }
 
@@ -123,6 +127,7 @@ final class ProduceAnswer {
                     } else if (error != ErrorCode.NONE) {
                         refuse(row, Errors.forCode(error.clientCode()), message);
                     } else {
+                        appended++;
                         row.setBaseOffset(base).setLogStartOffset(logStart).setLogAppendTimeMs(logAppendTimeMs);
                     }
                     call.stamps().decidedBy(RowOutcome.this);
@@ -151,6 +156,7 @@ final class ProduceAnswer {
     }
 
     private void send() {
+        call.stamps().succeeded(refused ? 0 : appended);
         if (request().acks() < 0) {
             gather.home().tally().add(Counted.ACKNOWLEDGED, 1);
             gather.home().tally().add(Counted.ACKNOWLEDGED_NANOS, System.nanoTime() - beganNanos);

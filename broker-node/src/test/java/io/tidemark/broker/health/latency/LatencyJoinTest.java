@@ -1,0 +1,116 @@
+package io.tidemark.broker.health.latency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.broker.latency.Cause;
+import io.tidemark.broker.latency.LatencyReport;
+import io.tidemark.broker.latency.RequestStamps;
+import io.tidemark.broker.latency.TimedBroker;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.model.LatencySummary;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the sentences that the reports of a leader, broker 1, and of its follower, broker 3, yield together. */
+@Tag("core")
+class LatencyJoinTest {
+    private static final LatencyReport.Wanted ALL = new LatencyReport.Wanted(60_000, null, -1, null);
+
+    private final TimedBroker leader = new TimedBroker();
+    private final TimedBroker follower = new TimedBroker();
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            WRITE        |  1 | 390 | broker 3: writes to /data/2 took up to 390 ms
+            WRITE        | 20 |  20 | broker 3: writes to /data/2 took up to 20 ms
+            COLLECTION   |  2 | 200 | broker 3 stood still: garbage collection, 2 pauses, up to 200 ms
+            NO_PROCESSOR |  1 | 400 | broker 3 stood still: it got no processor, 1 pause, up to 400 ms
+            COLLECTION   |  2 |  15 | the network, or broker 3 is busy
+            WRITE        |  0 |   0 | the network, or broker 3 is busy
+            """)
+    void followersStallsExplainTheWaitIfTheyAreLongEnough(Cause stall, int times, long ms, String words) {
+        leader.produce("billing-7", TimedBroker.ORDERS, () -> leader.pass(411));
+        IntStream.range(0, times).forEach(i -> follower.stand(stall, ms));
+
+        assertThat(summary(ALL).verdict())
+                .isEqualTo("1 slow Produce request, main cause: waiting for broker 3, on 1 partition; " + words);
+        assertThat(summary(ALL).kinds().get(0).slowest().get(0).text())
+                .isEqualTo("412 ms = queue 0.1 ms, write 0.2 ms, broker 3: 411 ms (broker 2 had it after 0.4 ms)");
+    }
+
+    @Test
+    void stallAtAnotherTimeExplainsNothing() {
+        follower.stand(Cause.WRITE, 400);
+        follower.pass(20_000);
+        leader.produce("a", TimedBroker.ORDERS, () -> leader.pass(400));
+
+        assertThat(summary(ALL).verdict()).endsWith("the network, or broker 3 is busy");
+    }
+
+    @Test
+    void causeOutlastsThousandsOfLaterStalls() {
+        leader.produce("a", TimedBroker.ORDERS, () -> leader.pass(400));
+        follower.stand(Cause.COLLECTION, 400);
+        follower.pass(10_000);
+        IntStream.range(0, 2_000).forEach(i -> follower.stand(Cause.WRITE, 20));
+        leader.pass(50_000);
+
+        assertThat(summary(ALL).verdict()).contains("broker 3 stood still: garbage collection");
+    }
+
+    @Test
+    void missingFollowerIsNamedAsSuch() {
+        leader.produce("a", TimedBroker.ORDERS, () -> leader.pass(400));
+
+        LatencySummary summary = new LatencyJoin(
+                        ALL, Map.of(1, leader.times.report(ALL, leader.now)), Map.of(3, "broker 3 is out of service"))
+                .summary();
+        assertThat(summary.verdict()).endsWith("; broker 3 is out of service");
+        assertThat(summary.notes()).containsExactly("broker 3 is out of service; its requests are missing");
+    }
+
+    @Test
+    void quotaShowsForAsLongAsItHoldsTheClient() {
+        RequestStamps request = leader.receive(ApiKeys.PRODUCE, "a");
+        request.throttled(200_000, "producer_byte_rate=1024 of client a");
+        leader.respond(request);
+        leader.pass(190_000);
+
+        assertThat(summary(ALL).verdict())
+                .endsWith("broker 1: the quota producer_byte_rate=1024 of client a held connections for up to 200.0 s");
+    }
+
+    @Test
+    void sharesArePartsOfTheTimeOfTheSelectedRequests() {
+        leader.produce("old", TimedBroker.ORDERS, () -> leader.pass(900));
+        leader.pass(70_000);
+        leader.produce("a", TimedBroker.ORDERS, () -> leader.pass(300));
+        leader.produce("b", new LogName("other", 0), () -> leader.stand(Cause.COLLECTION, 100));
+
+        assertThat(summary(ALL).kinds().get(0).causes())
+                .extracting(share -> Math.round(share.percent()) + " " + share.cause() + " " + share.broker())
+                .containsExactly("75 follower 3", "25 collection 1");
+        assertThat(summary(new LatencyReport.Wanted(60_000, "other", -1, null)).verdict())
+                .startsWith("1 slow Produce request for topic other, main cause: broker 1 stood still");
+        assertThat(summary(new LatencyReport.Wanted(60_000, null, -1, "old")).verdict())
+                .startsWith("No request of client old was slow (50 ms or more).")
+                .contains("own queue", "network");
+    }
+
+    private LatencySummary summary(LatencyReport.Wanted wanted) {
+        return new LatencyJoin(
+                        wanted,
+                        Map.of(
+                                1,
+                                leader.times.report(wanted, leader.now),
+                                3,
+                                follower.times.report(wanted, follower.now)),
+                        Map.of())
+                .summary();
+    }
+}
