@@ -251,7 +251,7 @@ class ArchitectureTest {
                 .check(MAIN);
         uses("net.quota", "net").check(MAIN);
         uses("net.relay", "net", "net.peer", "security.login").check(MAIN);
-        uses("health.charts", with(PARTITIONS, "net.relay")).check(MAIN);
+        uses("health.charts", with(PARTITIONS, "net", "net.relay")).check(MAIN);
         uses("health.lag", with(PARTITIONS, "health", "net.relay", "coordinator.group"))
                 .check(MAIN);
         // Both ends of a connection share one transport, and the core's types that it carries.

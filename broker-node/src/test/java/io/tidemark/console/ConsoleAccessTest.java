@@ -103,6 +103,7 @@ class ConsoleAccessTest {
                                     .get(),
                             "charts",
                             "brokers",
+                            "brokers/2/partitions",
                             "balance",
                             "balance/plan",
                             "history",
@@ -290,6 +291,8 @@ class ConsoleAccessTest {
                         "groups/none",
                         "groups/billing?name=payroll"))
                 .allSatisfy(path -> assertThat(reader.status(path)).isEqualTo(403));
+        assertThat(USERS.get("watcher").get("brokers/2/partitions").findValuesAsText("topic"))
+                .containsExactly("orders");
         assertThat(USERS.get("watcher").get("state").at("/settings/rows")).isEmpty();
     }
 

@@ -279,6 +279,8 @@ class ConsoleApiTest {
             GET    | topics/orders/records?from=soon   |                                    | 400 | is no position
             GET    | topics/orders/records?cursor=x    |                                    | 410 | begin the search again
             GET    | topics/orders/records/0/9999      |                                    | 404 | no value at offset
+            GET    | charts?of=group                   |                                    | 400 | must be one of
+            GET    | brokers/9/partitions              |                                    | 404 | not registered
             GET    | groups/none                       |                                    | 404 | does not exist
             GET    | state?at=yesterday                |                                    | 400 | neither an index nor a time
             GET    | state?at=2999-01-01               |                                    | 400 | lies in the future

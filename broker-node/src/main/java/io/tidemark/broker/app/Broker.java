@@ -126,7 +126,8 @@ public final class Broker {
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new TelemetryWiring(broker));
         LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
-        parts.add(new FigureWiring(broker, partitions, coordinators, network));
+        FigureWiring figures = parts.add(new FigureWiring(broker, partitions, coordinators, network));
+        parts.add(new ChartWiring(broker, storage.drives(), network.relay("charts", partitions), figures::measure));
         parts.add(new PageWiring(
                 broker, partitions, coordinators.watch(), coordinators.shares().watch(), latency));
         this.console = parts.add(new ConsoleWiring(

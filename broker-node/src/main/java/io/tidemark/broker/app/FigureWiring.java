@@ -4,8 +4,9 @@ import com.google.common.base.Suppliers;
 import io.tidemark.broker.coordinator.group.CommittedOffsets;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.health.BrokerReport;
-import io.tidemark.broker.health.charts.Charts;
-import io.tidemark.broker.health.charts.Period;
+import io.tidemark.broker.health.charts.Kind;
+import io.tidemark.broker.health.charts.ProcessMeter;
+import io.tidemark.broker.health.charts.Sample;
 import io.tidemark.broker.health.charts.TrafficMeter;
 import io.tidemark.broker.health.lag.GroupLag;
 import io.tidemark.broker.health.lag.LagMetrics;
@@ -22,13 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Measures the lag of groups and the traffic of topics, for {@code /metrics} and for the consoles of all brokers. */
+/** Measures lag, traffic and the load of the process, for {@code /metrics} and for the consoles of all brokers. */
 final class FigureWiring implements Part {
     private final Partitions partitions;
     private final Groups groups;
     private final TransactionNames transactions;
     private final LagSampler lag;
-    private final Charts charts = new Charts();
+    private final ProcessMeter process;
     private final TrafficMeter traffic;
 
     FigureWiring(BrokerContext broker, Partitions partitions, CoordinatorWiring coordinators, NetworkWiring network) {
@@ -42,7 +43,8 @@ final class FigureWiring implements Part {
                 new CommittedOffsets(groups, Caller.BROKER.asking(ApiKeys.OFFSET_FETCH)),
                 relay,
                 transactions);
-        this.traffic = new TrafficMeter(partitions, charts);
+        this.traffic = new TrafficMeter(partitions);
+        this.process = new ProcessMeter(network.server());
     }
 
     @Override
@@ -55,7 +57,6 @@ final class FigureWiring implements Part {
                 TransactionNames.QUESTION, wanted -> CompletableFuture.completedFuture(transactions.answer(wanted)));
         questions.answer(UnreadQuery.QUESTION, query -> LeaderAnswer.to(query, partitions));
         questions.answer(LagSampler.QUESTION, lag::answer);
-        questions.answer(Charts.QUESTION, wanted -> CompletableFuture.completedFuture(charts.lines(wanted)));
         questions.answer(BrokerReport.QUESTION, nothing -> CompletableFuture.completedFuture(report.get()));
         registry.health().add(new LagMetrics(lag::groups));
         registry.jobs().every(LagSampler.INTERVAL_MS, "measure the lag of groups", () -> {
@@ -63,17 +64,16 @@ final class FigureWiring implements Part {
                 lag.measure();
             }
         });
-        registry.jobs().every(Period.QUARTER_HOUR.stepMs, "extend the charts of the console", this::extendCharts);
     }
 
-    private void extendCharts() {
-        long nowMs = System.currentTimeMillis();
-        charts.prune(nowMs);
-        traffic.sample(nowMs);
+    /** Adds the present figures for the charts. Called by one thread at a time, which is no loop. */
+    void measure(Sample sample) {
+        traffic.measure(sample);
+        process.measure(sample);
         for (GroupLag group : lag.groups()) {
             GroupLag.Sum sum = group.sum(any -> true);
             if (sum.unknown() == 0) {
-                charts.add(Charts.Kind.GROUP, group.id(), nowMs, sum.records(), sum.ageMs() / 1e3);
+                sample.add(Kind.GROUP, group.id(), sum.records(), sum.ageMs() / 1e3);
             }
         }
     }

@@ -8,6 +8,7 @@ import io.tidemark.broker.health.charts.TrafficMeter;
 import io.tidemark.config.HostPort;
 import io.tidemark.console.cluster.ControllerWatch;
 import io.tidemark.console.cluster.User;
+import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.Absences;
 import io.tidemark.model.metadata.ClusterImage;
@@ -19,8 +20,10 @@ import io.tidemark.node.NodeFacts;
 import io.tidemark.quorum.status.Diagnosis;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.acl.AclOperation;
 
@@ -63,6 +66,8 @@ record BrokerApi(Sources sources) {
 
     record Nodes(List<Row> brokers, List<ControllerWatch.Member> controllers, int metadataLevel) {}
 
+    record Partition(String topic, int partition, Placement placement) {}
+
     Nodes nodes(User user, Request request) {
         user.needOnCluster(AclOperation.DESCRIBE);
         sources.controllers().send();
@@ -80,6 +85,27 @@ record BrokerApi(Sources sources) {
                         DiskUse.of(user.image(), broker.id())))
                 .toList();
         return new Nodes(rows, sources.controllers().members(), user.image().level());
+    }
+
+    /** Lists the partitions with a replica on one broker: first those with a problem, then those that it leads. */
+    Rows<Partition> partitions(User user, Request request) {
+        user.needOnCluster(AclOperation.DESCRIBE);
+        int id = (int) request.numberAt(1, "the broker", Integer.MAX_VALUE);
+        if (user.image().broker(id) == null) {
+            throw new Refusal(404, "broker " + id + " is not registered");
+        }
+        return Rows.matching(
+                request,
+                user.topicsOf(user.image()).stream()
+                        .flatMap(topic -> topic.partitions().stream()
+                                .filter(state -> state.replicas().contains(id))
+                                .map(state ->
+                                        new Partition(topic.name(), state.id().partition(), Placement.of(state))))
+                        .sorted(Comparator.comparing(
+                                        (Partition row) -> row.placement().health())
+                                .thenComparing(
+                                        row -> !Objects.equals(row.placement().leader(), id))),
+                row -> row.topic() + "-" + row.partition());
     }
 
     private static Load load(BrokerReport report) {

@@ -199,8 +199,7 @@ record GroupApi(Sources sources) {
 
     /** Returns a sample with the one group that the request names, or throws a Refusal. */
     LagSampler.Sample sample(User user, Request request, boolean anew) {
-        // Browsers remove the segments "." and ".." from a path.
-        String name = request.text("name", request.path().get(1));
+        String name = name(request);
         user.need(AclOperation.DESCRIBE, ResourceType.GROUP, name);
         Refusal unknown =
                 new Refusal(404, "the group " + name + " does not exist, or is too new to have been measured");
@@ -283,5 +282,10 @@ record GroupApi(Sources sources) {
 
     private static String offset(long offset) {
         return offset < 0 ? null : Long.toString(offset);
+    }
+
+    /** Returns the group of a call. A parameter may name it, as browsers remove "." and ".." from a path. */
+    static String name(Request request) {
+        return request.text("name", request.path().get(1));
     }
 }

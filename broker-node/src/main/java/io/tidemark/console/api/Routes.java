@@ -48,7 +48,9 @@ public final class Routes {
         get("find", Kind.PAGE, cluster::find);
         get("charts", Kind.PAGE, charts::ofBrokers);
         get("latency", Kind.PAGE, new LatencyApi(backend)::summary);
-        get("brokers", Kind.PAGE, new BrokerApi(sources)::nodes);
+        BrokerApi brokers = new BrokerApi(sources);
+        get("brokers", Kind.PAGE, brokers::nodes);
+        get("brokers/*/partitions", Kind.PAGE, brokers::partitions);
         get("brokers/*/settings", Kind.PAGE, settings::ofBroker);
 
         BalanceApi balance = new BalanceApi(sources);

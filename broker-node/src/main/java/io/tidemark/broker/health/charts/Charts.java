@@ -1,77 +1,118 @@
 package io.tidemark.broker.health.charts;
 
+import static io.tidemark.broker.health.charts.Period.QUARTER_HOUR;
+
 import io.tidemark.broker.net.relay.Question;
-import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * Keeps the time series for the console's charts in memory: two for this broker, and two for each of its topics and
- * groups (see {@link Kind}). A periodic job adds samples, and consoles read them with {@link #QUESTION}. Thread-safe.
+ * Keeps the console's charts in memory: those of this broker, and copies of those of a few others. A console sends
+ * {@link #QUESTION} to all running brokers and calls {@link #join}, so it also gets the lines of a broker that is down.
+ * Thread-safe; no event loop calls it.
  */
 public final class Charts {
-    public static final Question<Wanted, Lines> QUESTION = new Question<>(-3, Wanted.class, Lines.class);
+    public static final Question<Wanted, Answer> QUESTION = new Question<>(-3, Wanted.class, Answer.class);
 
-    /** For topics and for groups; a chart takes 5.5 KB. */
-    static final int MOST_OF_A_KIND = 1_000;
+    /** One more than send their frames, so that the charts of a broker stay when it leaves the cluster. */
+    private static final int MOST_COPIES = ChartCopies.KEEPERS + 1;
 
-    private static final long KEPT_MS = Period.DAY.stepMs * Period.DAY.points;
-
-    /** Brokers and topics have the bytes in and out per second; groups their lag in records and in seconds. */
-    public enum Kind {
-        BROKER,
-        TOPIC,
-        GROUP
-    }
-
-    /** @param name empty for the broker */
+    /** @param name of the topic or group; empty for the other kinds */
     public record Wanted(Kind kind, String name, Period period, long endMs) {}
 
-    /** A point is null where this broker has measured nothing. Both lines are empty if it has no such chart. */
-    public record Lines(List<Float> first, List<Float> second) {}
+    /**
+     * @param first and {@code second}: the {@link Lines} of the broker that answers
+     * @param copies the lines of other brokers, by id; a broker of 0.3 neither sends nor reads them
+     */
+    public record Answer(List<Float> first, List<Float> second, Map<Integer, Lines> copies) {
+        public Answer {
+            copies = Objects.requireNonNullElse(copies, Map.of());
+        }
+    }
 
-    private static final class Chart {
-        private final Map<Period, List<Ring>> rings = new EnumMap<>(Period.class);
-        private long sampledMs;
-        /** The wall clock at the last sample above zero. */
-        private long busyMs;
+    private final int brokerId;
+    private final Rings own = new Rings();
+    /** By broker id. The broker that has been silent for longest comes first. */
+    private final Map<Integer, Rings> copies = new LinkedHashMap<>();
 
-        void add(long nowMs, double first, double second) {
-            for (Period period : Period.values()) {
-                List<Ring> pair = rings.computeIfAbsent(period, own -> List.of(new Ring(own), new Ring(own)));
-                pair.get(0).add(nowMs, first);
-                pair.get(1).add(nowMs, second);
+    public Charts(int brokerId) {
+        this.brokerId = brokerId;
+    }
+
+    /** Adds this broker's figures. Called once in each step of the shortest period. */
+    public synchronized void add(long nowMs, Sample sample) {
+        own.closeSteps(Period.THREE_HOURS, nowMs);
+        own.closeSteps(Period.DAY, nowMs);
+        long step = nowMs / QUARTER_HOUR.stepMs;
+        // A sample that is a little late skips a step, which is no gap.
+        if (own.has(QUARTER_HOUR, step - 2) && !own.has(QUARTER_HOUR, step - 1)) {
+            own.put(Frame.of(brokerId, QUARTER_HOUR, step - 1, sample));
+        }
+        own.put(Frame.of(brokerId, QUARTER_HOUR, step, sample));
+    }
+
+    /** Takes a frame that another broker has sent. */
+    synchronized void keep(Frame frame) {
+        ringsOf(frame.broker).put(frame);
+    }
+
+    /** Takes a frame from a file. Newer frames may have arrived since the start. */
+    synchronized void restore(Frame frame) {
+        ringsOf(frame.broker).putIfNewer(frame);
+    }
+
+    private Rings ringsOf(int broker) {
+        if (broker == brokerId) {
+            return own;
+        }
+        Rings rings = Objects.requireNonNullElseGet(copies.remove(broker), Rings::new);
+        copies.put(broker, rings);
+        if (copies.size() > MOST_COPIES) {
+            copies.remove(copies.keySet().iterator().next());
+        }
+        return rings;
+    }
+
+    synchronized List<Frame> ownFrames() {
+        return own.frames().toList();
+    }
+
+    synchronized List<Frame> allFrames() {
+        return Stream.concat(own.frames(), copies.values().stream().flatMap(Rings::frames))
+                .toList();
+    }
+
+    public synchronized Answer answer(Wanted wanted) {
+        Map<Integer, Lines> others = new HashMap<>();
+        copies.forEach((broker, rings) -> others.put(broker, rings.lines(wanted)));
+        Lines lines = own.lines(wanted);
+        return new Answer(lines.first(), lines.second(), others);
+    }
+
+    /**
+     * Returns the lines of each broker that has a point; copies fill the gaps in its own answer. Two brokers may have
+     * measured a group in the step in which it moved, and only one of them keeps that point.
+     */
+    public static SortedMap<Integer, Lines> join(Kind kind, Map<Integer, Answer> answers) {
+        SortedMap<Integer, Lines> joined = new TreeMap<>();
+        answers.forEach((broker, answer) -> joined.put(broker, new Lines(answer.first(), answer.second())));
+        for (Answer answer : answers.values()) {
+            answer.copies().forEach((broker, copy) -> joined.merge(broker, copy, Lines::or));
+        }
+        if (kind == Kind.GROUP) {
+            Lines taken = Lines.NONE;
+            for (Map.Entry<Integer, Lines> ofBroker : joined.entrySet()) {
+                ofBroker.setValue(ofBroker.getValue().except(taken));
+                taken = taken.or(ofBroker.getValue());
             }
-            sampledMs = nowMs;
-            busyMs = first > 0 || second > 0 ? nowMs : busyMs;
         }
-    }
-
-    private final Map<Kind, Map<String, Chart>> charts = new EnumMap<>(Kind.class);
-
-    /** Idle topics and groups get at most half of the charts. */
-    public synchronized void add(Kind kind, String name, long nowMs, double first, double second) {
-        Map<String, Chart> named = charts.computeIfAbsent(kind, none -> new HashMap<>());
-        if (named.containsKey(name) || named.size() < (first > 0 || second > 0 ? MOST_OF_A_KIND : MOST_OF_A_KIND / 2)) {
-            named.computeIfAbsent(name, none -> new Chart()).add(nowMs, first, second);
-        }
-    }
-
-    /** Drops the charts without a point, and those that show only zeros if others need their place. */
-    public synchronized void prune(long nowMs) {
-        for (Map<String, Chart> named : charts.values()) {
-            boolean full = named.size() >= MOST_OF_A_KIND;
-            named.values().removeIf(chart -> nowMs - (full ? chart.busyMs : chart.sampledMs) > KEPT_MS);
-        }
-    }
-
-    public synchronized Lines lines(Wanted wanted) {
-        Chart chart = charts.getOrDefault(wanted.kind(), Map.of()).get(wanted.name());
-        if (chart == null) {
-            return new Lines(List.of(), List.of());
-        }
-        List<Ring> pair = chart.rings.get(wanted.period());
-        return new Lines(pair.get(0).upTo(wanted.endMs()), pair.get(1).upTo(wanted.endMs()));
+        joined.values().removeIf(Lines.NONE::equals);
+        return joined;
     }
 }

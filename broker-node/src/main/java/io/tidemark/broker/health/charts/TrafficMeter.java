@@ -29,20 +29,18 @@ public final class TrafficMeter {
     }
 
     private final Partitions partitions;
-    private final Charts charts;
     /** The byte counters at the last sample, by topic. */
     private Map<String, Traffic> counted = Map.of();
 
     private long countedNanos = System.nanoTime();
     private volatile Map<String, Traffic> rates = Map.of();
 
-    public TrafficMeter(Partitions partitions, Charts charts) {
+    public TrafficMeter(Partitions partitions) {
         this.partitions = partitions;
-        this.charts = charts;
     }
 
     /** Called by one thread at a time, which is no loop. */
-    public void sample(long nowMs) {
+    public void measure(Sample sample) {
         Map<String, Traffic> counts = new HashMap<>();
         for (Map<String, Traffic> loop :
                 OnLoops.askThoseThatTurn(partitions.loops(), TrafficMeter::counts, PATIENCE_MS)) {
@@ -55,13 +53,13 @@ public final class TrafficMeter {
         Map<String, Traffic> busy = new HashMap<>();
         counts.forEach((topic, count) -> {
             Traffic rate = count.perSecond(counted.getOrDefault(topic, Traffic.NONE), (nanos - countedNanos) / 1e9);
-            charts.add(Charts.Kind.TOPIC, topic, nowMs, rate.in(), rate.out());
+            sample.add(Kind.TOPIC, topic, rate.in(), rate.out());
             if (!rate.equals(Traffic.NONE)) {
                 busy.put(topic, rate);
             }
         });
         Traffic all = busy.values().stream().reduce(Traffic.NONE, Traffic::plus);
-        charts.add(Charts.Kind.BROKER, "", nowMs, all.in(), all.out());
+        sample.add(Kind.BROKER, "", all.in(), all.out());
         counted = counts;
         countedNanos = nanos;
         rates = busy;

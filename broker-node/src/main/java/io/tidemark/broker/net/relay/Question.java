@@ -5,17 +5,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A kind of query between brokers for which Kafka has no API, such as that for the lag of groups. {@link Relay} sends
  * it, and {@link Reception} answers it. It travels as JSON, and unknown fields are ignored, so a later version may add
- * some.
+ * some. An array of bytes travels as it is.
  *
  * @param id negative: it stands where a request has its API key
  */
 public record Question<Q, A>(int id, Class<Q> asked, Class<A> answer) {
-    /** Loads Jackson's classes only when a question leaves or reaches this broker. */
+    /** Loads Jackson's classes only when JSON leaves or reaches this broker. */
     private static final class Mapper {
         static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }
@@ -23,10 +24,10 @@ public record Question<Q, A>(int id, Class<Q> asked, Class<A> answer) {
     /** Encodes a question or its answer. */
     ByteBuffer write(Object value) {
         try {
-            byte[] json = Mapper.JSON.writeValueAsBytes(value);
-            return ByteBuffer.allocate(Short.BYTES + json.length)
+            byte[] content = value instanceof byte[] bytes ? bytes : Mapper.JSON.writeValueAsBytes(value);
+            return ByteBuffer.allocate(Short.BYTES + content.length)
                     .putShort((short) id)
-                    .put(json)
+                    .put(content)
                     .flip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -39,6 +40,9 @@ public record Question<Q, A>(int id, Class<Q> asked, Class<A> answer) {
     }
 
     static <T> T read(byte[] written, Class<T> type) {
+        if (type == byte[].class) {
+            return type.cast(Arrays.copyOfRange(written, Short.BYTES, written.length));
+        }
         try {
             return Mapper.JSON.readValue(written, Short.BYTES, written.length - Short.BYTES, type);
         } catch (IOException e) {

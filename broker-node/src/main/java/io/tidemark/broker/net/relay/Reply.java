@@ -31,6 +31,11 @@ public final class Reply<T> {
         return outcome.isDone();
     }
 
+    /** True if the broker has refused the request, or could not be reached. */
+    public boolean failed() {
+        return outcome.isCompletedExceptionally();
+    }
+
     /** The time since the request was sent. */
     public long ageMs() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);

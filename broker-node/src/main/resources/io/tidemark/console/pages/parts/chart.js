@@ -4,7 +4,7 @@ import { useApi } from "./api.js";
 import { h } from "./dom.js";
 import { Card, Choice, Empty, loaded } from "./frame.js";
 import { adjust, route } from "./route.js";
-import { clock, duration, number, rate, time } from "./words.js";
+import { UNKNOWN, bytes, clock, duration, number, rate, time } from "./words.js";
 
 const HEIGHT = 150;
 const COLOURS = ["#1098ad", "#7c6cf0", "#e8890c", "#d6569b", "#4c9a2a", "#3b82f6", "#a1785a", "#868e96"];
@@ -108,9 +108,9 @@ function Chart({ title, times, lines, words, tick = words, least, steps }) {
   );
 }
 
-function Charts({ title, path, first, second, lines }) {
+function Charts({ title, path, of, first, second, lines }) {
   const { period = "15m" } = route().query;
-  const result = useApi(path, { period }, () => 5000);
+  const result = useApi(path, { period, of }, () => 5000);
   const tools = h(Choice, {
     label: "Period",
     options: PERIODS,
@@ -122,7 +122,7 @@ function Charts({ title, path, first, second, lines }) {
     { title, tools },
     loaded(result, ({ startMs, stepMs, points, series }) => {
       if (series.length === 0 || lines(series, "first").length === 0) {
-        return h(Empty, { title: "No figures yet" }, "Each running broker keeps those of its last 24 hours.");
+        return h(Empty, { title: "No figures in this period" }, "Brokers measure every five seconds.");
       }
       const times = Array.from({ length: points }, (none, i) => startMs + i * stepMs);
       return h(
@@ -135,28 +135,70 @@ function Charts({ title, path, first, second, lines }) {
   );
 }
 
+/** Makes a line for each broker, or only for the given one. */
+const ofBrokers = (broker) => (series, which) =>
+  series
+    .filter((one) => broker == null || one.broker === broker)
+    .map((one) => ({
+      name: `broker ${one.broker}`,
+      colour: COLOURS.at((one.broker - 1) % COLOURS.length),
+      points: one[which],
+    }));
+
+/** Writes a value with three digits and a unit. */
+const inUnit =
+  (unit, factor = 1) =>
+  (value) =>
+    value == null ? UNKNOWN : number(Number((value * factor).toPrecision(3))) + unit;
+
+const whole = (value) => number(value && Math.round(value));
+const latency = (ms) => (ms >= 1000 ? inUnit(" s", 0.001) : inUnit(" ms"))(ms);
+
 export const TrafficCharts = ({ path, broker }) =>
   h(Charts, {
     title: "Traffic",
     path,
     first: { title: "Written", words: rate, least: 1000 },
     second: { title: "Read", words: rate, least: 1000 },
-    lines: (series, which) =>
-      series
-        .filter((one) => broker == null || one.broker === broker)
-        .map((one) => ({
-          name: `broker ${one.broker}`,
-          colour: COLOURS.at((one.broker - 1) % COLOURS.length),
-          points: one[which],
-        })),
+    lines: ofBrokers(broker),
   });
+
+/** `of` is "produce" or "fetch". Without `broker`, the charts show all brokers. */
+export const LatencyCharts = ({ of = "produce", broker }) =>
+  h(Charts, {
+    title: of === "produce" ? "Latency of writes" : "Latency of reads",
+    path: ["charts"],
+    of,
+    first: { title: "Median", words: latency, least: 1 },
+    second: { title: "p99", words: latency, least: 1 },
+    lines: ofBrokers(broker),
+  });
+
+export const ProcessCharts = ({ broker }) => [
+  h(Charts, {
+    title: "Process",
+    path: ["charts"],
+    of: "process",
+    first: { title: "Processor (100 % is one core)", words: inUnit(" %", 100), least: 0.1 },
+    second: { title: "Heap in use", words: bytes, least: 1000 },
+    lines: ofBrokers(broker),
+  }),
+  h(Charts, {
+    title: "Connections",
+    path: ["charts"],
+    of: "connections",
+    first: { title: "Open, with those of other nodes", words: whole, least: 10 },
+    second: { title: "New", words: inUnit("/s"), least: 1 },
+    lines: ofBrokers(broker),
+  }),
+];
 
 /** Each broker has the time in which it coordinated the group, so their lines are joined. */
 export const LagCharts = ({ path }) =>
   h(Charts, {
     title: "Lag",
     path,
-    first: { title: "Records", words: (value) => number(value && Math.round(value)), tick: COMPACT.format, least: 10 },
+    first: { title: "Records", words: whole, tick: COMPACT.format, least: 10 },
     second: { title: "Age of the oldest unread record", words: duration, least: 10, steps: ROUND_SECONDS },
     lines: (series, which) => [
       {

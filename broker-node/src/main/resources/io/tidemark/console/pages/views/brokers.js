@@ -1,13 +1,14 @@
 // The list of brokers and controllers, and the page of one broker.
 import { useApi } from "../parts/api.js";
-import { TrafficCharts } from "../parts/chart.js";
+import { LatencyCharts, ProcessCharts, TrafficCharts } from "../parts/chart.js";
 import { h } from "../parts/dom.js";
-import { Badge, Card, Command, Empty, Figures, Meter, Notice, Title, loaded } from "../parts/frame.js";
-import { nodeTone } from "../parts/health.js";
+import { Badge, Card, Command, Empty, Figures, Filter, Meter, Notice, Tabs, Title, loaded } from "../parts/frame.js";
+import { RoleLegend, nodeTone, partitionLink } from "../parts/health.js";
 import { link } from "../parts/route.js";
-import { Table } from "../parts/table.js";
+import { Table, paging } from "../parts/table.js";
 import { UNKNOWN, bytes, count, duration, number, quoted, rate, time } from "../parts/words.js";
 import { Balance, Balancer, Retirement } from "./balance.js";
+import { PLACEMENT } from "./partitions.js";
 import { Settings } from "./settings.js";
 
 const state = ({ broker, load }) =>
@@ -118,7 +119,7 @@ export function Brokers() {
   ];
 }
 
-function details({ broker, load, disks }) {
+function Status({ broker, load, disks }) {
   const then = broker.sinceMs && new Date(broker.sinceMs).toISOString();
   return [
     broker.why &&
@@ -137,14 +138,37 @@ function details({ broker, load, disks }) {
       ],
     }),
     disks.length > 0 && h(Card, { title: "Disks" }, diskTable(disks)),
-    load && [
-      h(TrafficCharts, { path: ["charts"], broker: broker.id }),
-      h(Settings, { path: ["brokers", broker.id, "settings"] }),
-    ],
+    h(TrafficCharts, { path: ["charts"], broker: broker.id }),
+    h(LatencyCharts, { broker: broker.id }),
+    h(ProcessCharts, { broker: broker.id }),
   ];
 }
 
-export function Broker({ name }) {
+const BrokerPartitions = ({ broker }) =>
+  h(
+    Card,
+    { tools: [h(RoleLegend), h(Filter, { label: "Filter partitions" })] },
+    loaded(useApi(["brokers", broker.id, "partitions"], paging()), (page) =>
+      h(Table, {
+        page,
+        columns: [["Partition", partitionLink, "name"], ...PLACEMENT],
+        empty: h(Empty, { title: "No partitions on this broker" }),
+      }),
+    ),
+  );
+
+const BrokerSettings = ({ broker, load }) =>
+  load
+    ? h(Settings, { path: ["brokers", broker.id, "settings"] })
+    : h(Empty, { title: "Only a running broker shows its settings" });
+
+const TABS = new Map([
+  ["partitions", BrokerPartitions],
+  ["settings", BrokerSettings],
+]);
+
+export function Broker({ name, rest: [tab = "status"] }) {
+  const tabs = ["Status", "Partitions", "Settings"].map((label) => [label, ["brokers", name, label.toLowerCase()]]);
   const result = useApi(["brokers"]);
   const row = result.data?.brokers.find(({ broker }) => String(broker.id) === name);
   return [
@@ -153,7 +177,10 @@ export function Broker({ name }) {
       { name: `broker ${name}`, parents: [["Brokers", ["brokers"]]], badges: row && [state(row), retires(row)] },
       row && h(Retirement, { id: name, retiring: row.retiring }),
     ),
-    loaded(result, () => (row ? details(row) : h(Empty, { title: "No such broker is registered" }))),
-    h(Command, { text: `kafka configs --describe --all --broker ${quoted(name)}` }),
+    h(Tabs, { label: "Views of the broker", tabs, chosen: tab }),
+    loaded(result, () => (row ? h(TABS.get(tab) ?? Status, row) : h(Empty, { title: "No such broker is registered" }))),
+    h(Command, {
+      text: tab === "settings" ? `kafka configs --describe --all --broker ${quoted(name)}` : "cluster status",
+    }),
   ];
 }

@@ -150,6 +150,8 @@ export function Group({ name }) {
           h(Table, { page: members, columns: MEMBERS }),
         ),
     ]),
+    // Other brokers have the chart while the coordinator is down.
+    !result.data && result.error?.status === 503 && h(LagCharts, { path: ["groups", name, "charts"] }),
     h(Command, { text: `group lag ${named(name)}` }),
   ];
 }

@@ -1,6 +1,6 @@
 // The start page: the cluster's problems, totals and traffic.
 import { useApi } from "../parts/api.js";
-import { TrafficCharts } from "../parts/chart.js";
+import { LatencyCharts, TrafficCharts } from "../parts/chart.js";
 import { h } from "../parts/dom.js";
 import { Card, Command, Figures, Notice, Title, loaded } from "../parts/frame.js";
 import { Problems } from "../parts/health.js";
@@ -55,7 +55,7 @@ export function Overview() {
           ],
         }),
         operator
-          ? [h(TrafficCharts, { path: ["charts"] }), h(BrokerCard)]
+          ? [h(TrafficCharts, { path: ["charts"] }), h(LatencyCharts), h(BrokerCard)]
           : h(Card, { title: "Your groups" }, h(GroupTable)),
       ],
     ),

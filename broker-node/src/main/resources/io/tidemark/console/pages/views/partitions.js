@@ -11,12 +11,17 @@ import { Events, useEvents } from "./events.js";
 
 const leader = (placement) => (placement.leader == null ? "none" : `broker ${placement.leader}`);
 
+/** The columns for rows with a `placement`. */
+export const PLACEMENT = [
+  ["Health", ({ placement }) => health(placement)],
+  ["Leader", ({ placement }) => leader(placement)],
+  ["Replicas", ({ placement }) => replicas(placement)],
+];
+
 export function Partitions({ topic, row }) {
   const columns = [
     ["Partition", ({ partition }) => partitionLink({ topic, partition }), "name"],
-    ["Health", ({ placement }) => health(placement)],
-    ["Leader", ({ placement }) => leader(placement)],
-    ["Replicas", ({ placement }) => replicas(placement)],
+    ...PLACEMENT,
     ["Leader epoch", ({ placement }) => placement.leaderEpoch, "number"],
     ["Log start", ({ start }) => number(start), "number"],
     ["High watermark", ({ end }) => number(end), "number"],
