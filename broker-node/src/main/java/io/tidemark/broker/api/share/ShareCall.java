@@ -196,7 +196,7 @@ final class ShareCall {
         }
         Errors refusal = refusal(entry.name);
         if (refusal != Errors.NONE) {
-            session.giveUpSeat(entry);
+            session.giveUpSlot(entry);
             note(entry, refusal);
             looked();
             return;
@@ -208,7 +208,7 @@ final class ShareCall {
                 fetch.shareAcquireMode() == 1);
         int bytes = Math.max(1, (maxBytes - answer.bytes()) / (session.readyCount() + 1));
         queues.take(
-                session.seatOf(entry),
+                session.slotOf(entry),
                 new MemberSlot.Order(demand, bytes, minBytes, call.allowance()),
                 outcome -> home.execute(() -> found(entry, outcome)));
     }

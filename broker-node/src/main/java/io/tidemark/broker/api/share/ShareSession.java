@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A share session: the partitions that one member fetches from this broker (Q5.1). A fetch looks for records only in
- * those that are ready. At each of the others the session's {@link MemberSlot}, or seat, waits to be notified. Used on
+ * those that are ready. At each of the others the session's {@link MemberSlot} waits to be notified. Used on
  * the loop of the connection that opened it, except as a {@link MemberSlot.Owner}.
  */
 final class ShareSession implements MemberSlot.Owner {
@@ -24,7 +24,7 @@ final class ShareSession implements MemberSlot.Owner {
         final ShareName name;
 
         /** Null until the partition is known to exist and to be allowed. */
-        private MemberSlot seat;
+        private MemberSlot slot;
 
         private Errors lastError = Errors.NONE;
 
@@ -91,11 +91,11 @@ final class ShareSession implements MemberSlot.Owner {
     }
 
     @Override
-    public void called(MemberSlot seat) {
+    public void called(MemberSlot slot) {
         home.post(() -> {
-            Entry entry = entries.get(ShareName.of(seat.partition()));
-            if (entry != null && entry.seat == seat && (current == null || !current.answerCall(entry))) {
-                queues.pass(seat);
+            Entry entry = entries.get(ShareName.of(slot.partition()));
+            if (entry != null && entry.slot == slot && (current == null || !current.answerCall(entry))) {
+                queues.pass(slot);
                 ready.add(entry);
             }
         });
@@ -136,22 +136,22 @@ final class ShareSession implements MemberSlot.Owner {
             if (entry != null) {
                 ready.remove(entry);
                 unreported.remove(entry);
-                giveUpSeat(entry);
+                giveUpSlot(entry);
             }
         }
     }
 
-    MemberSlot seatOf(Entry entry) {
-        if (entry.seat == null) {
-            entry.seat = new MemberSlot(this, entry.name.id());
+    MemberSlot slotOf(Entry entry) {
+        if (entry.slot == null) {
+            entry.slot = new MemberSlot(this, entry.name.id());
         }
-        return entry.seat;
+        return entry.slot;
     }
 
-    void giveUpSeat(Entry entry) {
-        if (entry.seat != null) {
-            queues.leave(entry.seat);
-            entry.seat = null;
+    void giveUpSlot(Entry entry) {
+        if (entry.slot != null) {
+            queues.leave(entry.slot);
+            entry.slot = null;
         }
     }
 
@@ -187,7 +187,7 @@ final class ShareSession implements MemberSlot.Owner {
     /** Passes the partitions on that have begun to be served since the last call. */
     void report(Consumer<ShareName> row) {
         unreported.removeIf(entry -> {
-            boolean served = entry.lastError == Errors.NONE && entry.seat != null && entry.seat.isAdmitted();
+            boolean served = entry.lastError == Errors.NONE && entry.slot != null && entry.slot.isAdmitted();
             if (served) {
                 row.accept(entry.name);
             }

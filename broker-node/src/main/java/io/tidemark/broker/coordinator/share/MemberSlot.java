@@ -9,8 +9,8 @@ import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 
 /**
- * Links one share session to one partition, which may run on different loops. The session passes its slot, also called
- * a seat, to {@link Queues} to acquire records. A slot that has got none waits in the partition's line of members, and
+ * Links one share session to one partition, which may run on different loops. The session passes its slot
+ * to {@link Queues} to acquire records. A slot that has got none waits in the partition's line of members, and
  * costs nothing until the partition calls its {@link Owner}.
  */
 public final class MemberSlot {
@@ -29,10 +29,10 @@ public final class MemberSlot {
         boolean givesBack();
 
         /**
-         * There may be records or an error for the seat. The partition serves nobody else until the owner has called
+         * There may be records or an error for the slot. The partition serves nobody else until the owner has called
          * {@link Queues#take} or {@link Queues#pass}, in a later task.
          */
-        void called(MemberSlot seat);
+        void called(MemberSlot slot);
     }
 
     /**
@@ -60,7 +60,7 @@ public final class MemberSlot {
     private final Owner owner;
     private final PartitionId partition;
 
-    /** True while the seat may get records. Written on the partition loop only. */
+    /** True while the slot may get records. Written on the partition loop only. */
     private volatile boolean admitted;
 
     /** True from {@link #dismiss} until the next order has got its error. Used on the partition loop only. */

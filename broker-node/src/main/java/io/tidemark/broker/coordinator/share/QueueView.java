@@ -53,7 +53,7 @@ public record QueueView(
 
     /** @param loaded null before the load */
     static QueueView of(
-            SharePlace place, SharedPartition loaded, Map<String, MemberSlot> seats, long lastWriteMs, String problem) {
+            SharePlace place, SharedPartition loaded, Map<String, MemberSlot> slots, long lastWriteMs, String problem) {
         QueueSettings settings = place.settings();
         SharedPartition core =
                 loaded != null ? loaded : new SharedPartition(new ShareMemory(-1, List.of()), settings.limits());
@@ -67,26 +67,26 @@ public record QueueView(
                 place.visibleEnd(settings),
                 place.partition().highWatermark(),
                 settings.limits().locks(),
-                seats.size(),
+                slots.size(),
                 core.line().waiting(),
                 runs,
-                holders(runs, seats, nowMs),
+                holders(runs, slots, nowMs),
                 core.expiredLocks(),
                 lastWriteMs == -1 ? -1 : nowMs - lastWriteMs,
                 problem);
     }
 
-    private static List<Holder> holders(List<Run> runs, Map<String, MemberSlot> seats, long nowMs) {
+    private static List<Holder> holders(List<Run> runs, Map<String, MemberSlot> slots, long nowMs) {
         Map<String, Holder> holders = new LinkedHashMap<>();
         for (Run run : runs) {
             Run.Hold hold = run.hold();
             if (hold != null) {
-                MemberSlot seat = seats.get(hold.member());
+                MemberSlot slot = slots.get(hold.member());
                 holders.merge(
                         hold.member(),
                         new Holder(
                                 hold.member(),
-                                seat == null ? "" : seat.owner().client(),
+                                slot == null ? "" : slot.owner().client(),
                                 run.size(),
                                 run.first(),
                                 nowMs - hold.sinceMs(),

@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 
 /**
  * The entry point to the share partitions (queues) that this broker leads. It passes a session's fetches and
- * acknowledgements to the {@link ShareHost} of the group and partition, which it creates on demand. A seat is a
- * session's {@link MemberSlot}. May be called on any thread, unless a method says otherwise; callbacks run once, on the
+ * acknowledgements to the {@link ShareHost} of the group and partition, which it creates on demand.
+ * May be called on any thread, unless a method says otherwise; callbacks run once, on the
  * loop of the partition.
  */
 public final class Queues {
@@ -61,31 +61,31 @@ public final class Queues {
         return QueueSettings.of(configs.of(group), context.settings()).limits().lockMs();
     }
 
-    /** Acquires records for the seat. If it gets neither records nor an error, it is called when that may change. */
-    public void take(MemberSlot seat, MemberSlot.Order order, Consumer<MemberSlot.Served> then) {
-        String group = seat.owner().group();
-        visit(group, seat.partition(), found -> {
-            if (seat.owner().isOver()) {
+    /** Acquires records for the slot. If it gets neither records nor an error, it is called when that may change. */
+    public void take(MemberSlot slot, MemberSlot.Order order, Consumer<MemberSlot.Served> then) {
+        String group = slot.owner().group();
+        visit(group, slot.partition(), found -> {
+            if (slot.owner().isOver()) {
                 then.accept(MemberSlot.Served.NOTHING);
-            } else if (seat.takeDismissal() || found == null && !leads(seat.partition())) {
+            } else if (slot.takeDismissal() || found == null && !leads(slot.partition())) {
                 then.accept(MemberSlot.Served.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
             } else {
-                (found != null ? found : open(group, seat.partition())).take(seat, order, then);
+                (found != null ? found : open(group, slot.partition())).take(slot, order, then);
             }
         });
     }
 
-    /** Gives up the seat's place in the line. */
-    public void pass(MemberSlot seat) {
-        ifHosted(seat, host -> host.pass(seat));
+    /** Gives up the slot's place in the line. */
+    public void pass(MemberSlot slot) {
+        ifHosted(slot, host -> host.pass(slot));
     }
 
-    /** Removes the seat for good. Its member keeps the records that it holds. */
-    public void leave(MemberSlot seat) {
-        ifHosted(seat, host -> host.leave(seat.owner()));
+    /** Removes the slot for good. Its member keeps the records that it holds. */
+    public void leave(MemberSlot slot) {
+        ifHosted(slot, host -> host.leave(slot.owner()));
     }
 
-    /** Removes all seats of a session that is over, and perhaps gives back its member's records (Q4.11). */
+    /** Removes all slots of a session that is over, and perhaps gives back its member's records (Q4.11). */
     public void leave(MemberSlot.Owner session) {
         for (PartitionLoop loop : context.partitions().loops()) {
             loop.post(() -> inSlices(loop, ofGroup(loop, session.group()).values(), host -> host.leave(session)));
@@ -156,10 +156,10 @@ public final class Queues {
         List.copyOf(some).forEach(host -> loop.slices().execute(() -> work.accept(host)));
     }
 
-    private void ifHosted(MemberSlot seat, Consumer<ShareHost> work) {
+    private void ifHosted(MemberSlot slot, Consumer<ShareHost> work) {
         visit(
-                seat.owner().group(),
-                seat.partition(),
+                slot.owner().group(),
+                slot.partition(),
                 host -> Optional.ofNullable(host).ifPresent(work));
     }
 

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Hands out the records of a loaded share partition for its {@link ShareHost}, to one {@link MemberSlot} (seat) at a
+ * Hands out the records of a loaded share partition for its {@link ShareHost}, to one {@link MemberSlot} (slot) at a
  * time: notifies the next waiting member (Q5.8), reads the log for it, and lets the {@link SharedPartition} choose the
  * records. Called on the partition loop only.
  */
@@ -28,11 +28,11 @@ final class RecordDispatcher {
 
     private final SharePlace place;
     private final SharedPartition core;
-    private final Map<String, MemberSlot> seats;
+    private final Map<String, MemberSlot> slots;
     private final Function<ShareEvent, List<Run>> step;
     private final ShareCounts counts;
 
-    /** The seat that was called and has not answered; null if there is none. */
+    /** The slot that was called and has not answered; null if there is none. */
     private MemberSlot called;
 
     private boolean reading;
@@ -40,27 +40,27 @@ final class RecordDispatcher {
     private long bytesPerRecord = 1 << 10;
 
     /**
-     * @param seats the current seat of each member
+     * @param slots the current slot of each member
      * @param step passes an event to the core and returns the acquired records; {@link #callNext} follows
      */
     RecordDispatcher(
             SharePlace place,
             SharedPartition core,
-            Map<String, MemberSlot> seats,
+            Map<String, MemberSlot> slots,
             Function<ShareEvent, List<Run>> step,
             ShareCounts counts) {
         this.place = place;
         this.core = core;
-        this.seats = seats;
+        this.slots = slots;
         this.step = step;
         this.counts = counts;
     }
 
     void callNext() {
         if (called == null && core.line().waiting() > 0) {
-            next(place.settings()).ifPresent(seat -> {
-                called = seat;
-                seat.owner().called(seat);
+            next(place.settings()).ifPresent(slot -> {
+                called = slot;
+                slot.owner().called(slot);
             });
         }
     }
@@ -69,32 +69,32 @@ final class RecordDispatcher {
         return reading
                 ? Optional.empty()
                 : Optional.ofNullable(core.nextInLine(place.visibleEnd(settings), settings.limits()))
-                        .map(seats::get);
+                        .map(slots::get);
     }
 
-    /** The seat wants no records now, or has left. */
-    void pass(MemberSlot seat) {
-        core.line().stepsOut(seat.member());
-        called = called == seat ? null : called;
+    /** The slot wants no records now, or has left. */
+    void pass(MemberSlot slot) {
+        core.line().stepsOut(slot.member());
+        called = called == slot ? null : called;
         callNext();
     }
 
-    void take(MemberSlot seat, MemberSlot.Order order, Consumer<MemberSlot.Served> then) {
+    void take(MemberSlot slot, MemberSlot.Order order, Consumer<MemberSlot.Served> then) {
         QueueSettings settings = place.settings();
-        called = called == seat ? null : called;
-        core.line().waits(seat.member(), null);
-        if (next(settings).orElse(null) == seat) {
+        called = called == slot ? null : called;
+        core.line().waits(slot.member(), null);
+        if (next(settings).orElse(null) == slot) {
             reading = true;
-            new Deal(seat, order, settings, then).read();
+            new Deal(slot, order, settings, then).read();
         } else {
             callNext();
             then.accept(MemberSlot.Served.NOTHING);
         }
     }
 
-    /** One read for one seat. */
+    /** One read for one slot. */
     private final class Deal {
-        private final MemberSlot seat;
+        private final MemberSlot slot;
         private final MemberSlot.Order order;
         private final Consumer<MemberSlot.Served> then;
         private final boolean committed;
@@ -106,13 +106,13 @@ final class RecordDispatcher {
         private final long begunMs = place.loop().now().ms();
 
         private Deal(
-                MemberSlot seat, MemberSlot.Order order, QueueSettings settings, Consumer<MemberSlot.Served> then) {
-            this.seat = seat;
+                MemberSlot slot, MemberSlot.Order order, QueueSettings settings, Consumer<MemberSlot.Served> then) {
+            this.slot = slot;
             this.order = order;
             this.then = then;
             this.committed = settings.committed();
             this.offer = core.offer(place.visibleEnd(settings));
-            this.wanted = Math.min(order.demand().records(), core.room(seat.member(), settings.limits()));
+            this.wanted = Math.min(order.demand().records(), core.room(slot.member(), settings.limits()));
         }
 
         /** Clients allow 50 MB and take 500 records. A read far from the end of the log would verify all of it. */
@@ -161,11 +161,11 @@ final class RecordDispatcher {
             if (batches == null) {
                 place.partition().damage().met(offer.first());
                 refuse(ErrorCode.KAFKA_STORAGE_ERROR);
-            } else if (seats.get(seat.member()) != seat) {
+            } else if (slots.get(slot.member()) != slot) {
                 end(MemberSlot.Served.NOTHING);
             } else {
                 bytesPerRecord = batches.bytesPerRecord();
-                List<Run> ranges = step.apply(batches.event(seat.member(), order.demand()));
+                List<Run> ranges = step.apply(batches.event(slot.member(), order.demand()));
                 counts.acquired(place.loop().now().ms() - begunMs);
                 List<FileSlice> sent = batches.cut(ranges);
                 Tally ofTopic = place.loop().tally(place.partition().name().topic());
@@ -176,13 +176,13 @@ final class RecordDispatcher {
         }
 
         private void decline(int bytes) {
-            core.line().waits(seat.member(), offer);
+            core.line().waits(slot.member(), offer);
             end(new MemberSlot.Served(ErrorCode.NONE, List.of(), List.of(), bytes));
         }
 
         private void refuse(ErrorCode error) {
-            if (seats.get(seat.member()) == seat) {
-                core.line().stepsOut(seat.member());
+            if (slots.get(slot.member()) == slot) {
+                core.line().stepsOut(slot.member());
             }
             end(MemberSlot.Served.refused(error));
         }

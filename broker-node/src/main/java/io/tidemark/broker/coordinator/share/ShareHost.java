@@ -26,9 +26,9 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Runs one {@link SharedPartition} on the loop of its partition: loads it, passes it events, and carries out its
  * effects. {@link Queues} creates it. It ends with this broker's leadership (Q3.11) or the state epoch, or when all is
- * stored and no session has a seat ({@link MemberSlot}) here.
+ * stored and no session has a slot ({@link MemberSlot}) here.
  *
- * <p>A new seat is admitted only after another read of the stored state (Q3.9). The offsets of a group without members
+ * <p>A new slot is admitted only after another read of the stored state (Q3.9). The offsets of a group without members
  * may have been altered or deleted, and the leader is not notified of that.
  */
 final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
@@ -46,13 +46,13 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     private final DeadLetters letters;
     private final long startedMs;
     private final Attempts loads = new Attempts(LONGEST_LOAD_WAIT_MS);
-    private final Map<String, MemberSlot> seats = new HashMap<>();
+    private final Map<String, MemberSlot> slots = new HashMap<>();
     /** The callbacks of unanswered acknowledgements, by token. */
     private final Map<Long, BiConsumer<ErrorCode, String>> acknowledgements = new HashMap<>();
 
     // Both are null until the state is loaded.
     private SharedPartition core;
-    private RecordDispatcher dealer;
+    private RecordDispatcher dispatcher;
 
     private int stateEpoch;
     /** The token under which this host watches the partition for changes. */
@@ -63,10 +63,10 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     /** True if the coordinator has no state. Fetches get Kafka's error then, and only they cause another load. */
     private boolean stateless;
 
-    /** True if the first load must end although there is no seat (Q6.7). */
+    /** True if the first load must end although there is no slot (Q6.7). */
     private boolean seeksLetters;
 
-    /** The seats that the load under way admits, and the start offset that was stored when it began. */
+    /** The slots that the load under way admits, and the start offset that was stored when it began. */
     private List<MemberSlot> admitting = List.of();
 
     private long startBeforeLoad;
@@ -98,7 +98,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         place.partition().coordinator().addLastingListener(place.epoch(), this);
     }
 
-    /** Loads the state without a seat (Q6.7). This host then stays until the pending letters are written. */
+    /** Loads the state without a slot (Q6.7). This host then stays until the pending letters are written. */
     void takeUpLetters() {
         if (core == null) {
             seeksLetters = true;
@@ -109,21 +109,21 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
 
     // ---- members ----
 
-    void take(MemberSlot seat, MemberSlot.Order order, Consumer<MemberSlot.Served> then) {
+    void take(MemberSlot slot, MemberSlot.Order order, Consumer<MemberSlot.Served> then) {
         if (ended) {
             then.accept(MemberSlot.Served.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
             return;
         }
-        if (seats.get(seat.member()) != seat) {
-            MemberSlot former = seats.get(seat.member());
-            unseat(seat.member());
-            seats.put(seat.member(), seat);
+        if (slots.get(slot.member()) != slot) {
+            MemberSlot former = slots.get(slot.member());
+            unslot(slot.member());
+            slots.put(slot.member(), slot);
             loadWanted = true;
             // The end of the former session may still be on its way here.
             tell(former == null ? new ShareEvent.Tick() : endOf(former.owner()));
         }
-        if (seat.isAdmitted()) {
-            dealer.take(seat, order, then);
+        if (slot.isAdmitted()) {
+            dispatcher.take(slot, order, then);
         } else if (stateless) {
             loadWanted = true;
             proceed();
@@ -133,17 +133,17 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         }
     }
 
-    void pass(MemberSlot seat) {
-        if (seats.get(seat.member()) == seat && seat.isAdmitted()) {
-            dealer.pass(seat);
+    void pass(MemberSlot slot) {
+        if (slots.get(slot.member()) == slot && slot.isAdmitted()) {
+            dispatcher.pass(slot);
         }
     }
 
-    /** Does nothing if a newer session of the member has a seat here (Q5.3). */
+    /** Does nothing if a newer session of the member has a slot here (Q5.3). */
     void leave(MemberSlot.Owner session) {
-        MemberSlot seat = seats.get(session.member());
-        if (seat == null || seat.owner() == session) {
-            unseat(session.member());
+        MemberSlot slot = slots.get(session.member());
+        if (slot == null || slot.owner() == session) {
+            unslot(session.member());
             tell(endOf(session));
         }
     }
@@ -152,11 +152,11 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         return session.givesBack() ? new ShareEvent.SessionOver(session.member()) : new ShareEvent.Tick();
     }
 
-    private void unseat(String member) {
-        MemberSlot seat = seats.remove(member);
-        if (seat != null && core != null) {
+    private void unslot(String member) {
+        MemberSlot slot = slots.remove(member);
+        if (slot != null && core != null) {
             core.line().leave(member);
-            dealer.pass(seat);
+            dispatcher.pass(slot);
         }
     }
 
@@ -183,22 +183,22 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         loads.ended(true, loop.now().ms());
         problem = null;
         stateless = false;
-        if (stored.isNew() && core == null && seats.isEmpty()) {
+        if (stored.isNew() && core == null && slots.isEmpty()) {
             retired(); // Only the fetch of a member chooses where a group begins.
         } else if (core == null) {
             stateEpoch = storedEpoch;
             core = new SharedPartition(stored, place.settings().limits());
-            dealer = new RecordDispatcher(place, core, seats, this::tell, counts);
+            dispatcher = new RecordDispatcher(place, core, slots, this::tell, counts);
             counts.loaded(loop.now().ms() - startedMs);
             tell(new ShareEvent.StartChosen(start));
         } else if (storedEpoch != stateEpoch || stored.start() < startBeforeLoad) {
             retired();
         }
-        for (MemberSlot seat : admitting) {
-            if (seats.get(seat.member()) == seat) {
-                seat.admit();
-                core.line().join(seat.member());
-                core.line().waits(seat.member(), null);
+        for (MemberSlot slot : admitting) {
+            if (slots.get(slot.member()) == slot) {
+                slot.admit();
+                core.line().join(slot.member());
+                core.line().waits(slot.member(), null);
             }
         }
         admitting = List.of();
@@ -215,7 +215,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         if (core != null && FENCES.contains(error)) {
             retired();
         } else if (stateless) {
-            seats.values().forEach(seat -> seat.owner().called(seat));
+            slots.values().forEach(slot -> slot.owner().called(slot));
         }
         proceed();
     }
@@ -231,7 +231,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
 
     private void lettersDone(ShareEvent outcome) {
         // Letters that keep failing would outlive a deleted group.
-        loadWanted |= seats.isEmpty() && outcome instanceof ShareEvent.LettersFailed;
+        loadWanted |= slots.isEmpty() && outcome instanceof ShareEvent.LettersFailed;
         tell(outcome);
     }
 
@@ -267,8 +267,8 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         loop.unwatch(watch);
         place.partition().receive(new ReplicaEvent.Unwatch(watch));
         place.partition().coordinator().removeMarkListener(this);
-        seats.values().forEach(MemberSlot::dismiss);
-        seats.clear();
+        slots.values().forEach(MemberSlot::dismiss);
+        slots.clear();
         if (core != null) {
             core.step(loop.now(), place.settings().limits(), new ShareEvent.Ended())
                     .forEach(this::carryOut);
@@ -300,26 +300,26 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     }
 
     private void proceed() {
-        if (ended || seats.isEmpty() && (core == null ? !seeksLetters : core.isAtRest())) {
+        if (ended || slots.isEmpty() && (core == null ? !seeksLetters : core.isAtRest())) {
             retired();
             return;
         }
         if (loadWanted && loads.begin(loop.now().ms())) {
             loadWanted = false;
             admitting =
-                    seats.values().stream().filter(seat -> !seat.isAdmitted()).toList();
+                    slots.values().stream().filter(slot -> !slot.isAdmitted()).toList();
             startBeforeLoad = core == null ? -1 : core.confirmedStart();
             new ShareLoad(place, this).start();
         }
         timer.noLaterThan(loadWanted ? loads.dueMs() : Long.MAX_VALUE);
         if (core != null) {
             timer.noLaterThan(core.nextDeadlineMs());
-            dealer.callNext();
+            dispatcher.callNext();
         }
     }
 
     QueueView view() {
         String trouble = problem != null || core == null || core.pendingLetters() == 0 ? problem : letters.problem();
-        return QueueView.of(place, core, seats, lastWriteMs, trouble);
+        return QueueView.of(place, core, slots, lastWriteMs, trouble);
     }
 }

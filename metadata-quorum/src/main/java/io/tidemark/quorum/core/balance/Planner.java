@@ -120,14 +120,14 @@ final class Planner {
     }
 
     private void takeSteps(List<Node> lost) {
-        Evacuation relief = new Evacuation(layout, timers, obstacles::add);
+        Evacuation evacuation = new Evacuation(layout, timers, obstacles::add);
         List<Node> repaired = lost.stream().filter(node -> !node.retiring).toList();
         // Moves that are only advice must not take the places of those that begin.
-        relief.evacuate(acts ? repaired : List.of(), MoveReason.REPAIR);
-        relief.evacuate(
+        evacuation.evacuate(acts ? repaired : List.of(), MoveReason.REPAIR);
+        evacuation.evacuate(
                 layout.nodes.values().stream().filter(node -> node.retiring).toList(), MoveReason.RETIRE);
-        relief.evacuate(acts ? List.of() : repaired, MoveReason.REPAIR);
-        relief.relieveDisks();
+        evacuation.evacuate(acts ? List.of() : repaired, MoveReason.REPAIR);
+        evacuation.relieveDisks();
         if (!isCalm()) {
             timers.wideSince.clear();
             // New topics must not make a broker that waits to be filled look old.
@@ -144,7 +144,7 @@ final class Planner {
         boolean due = !timers.filling.isEmpty() || isDue(replicas, MoveReason.EVEN);
         // A new active controller may have missed the return of a broker.
         if (due || nowMs - timers.beganMs >= CALM_MS) {
-            relief.spreadOverRacks();
+            evacuation.spreadOverRacks();
         }
         if (due && layout.planned.isEmpty()) {
             even(replicas, MoveReason.EVEN);
@@ -155,7 +155,7 @@ final class Planner {
                 even(leaders, MoveReason.LEADERS);
             }
         } else if (acts && due) {
-            timers.evening.add(MoveReason.LEADERS);
+            timers.equalizing.add(MoveReason.LEADERS);
         }
     }
 
@@ -173,7 +173,7 @@ final class Planner {
     }
 
     private void findNewBrokers(LoadEqualizer replicas) {
-        if (timers.evening.contains(MoveReason.EVEN) && timers.filling.isEmpty()) {
+        if (timers.equalizing.contains(MoveReason.EVEN) && timers.filling.isEmpty()) {
             return;
         }
         // A new active controller goes on with the targets of the former one.
@@ -186,11 +186,11 @@ final class Planner {
                 .forEach(node -> timers.filling.add(node.id));
     }
 
-    private boolean isDue(LoadEqualizer evening, MoveReason step) {
-        if (timers.evening.contains(step)) {
+    private boolean isDue(LoadEqualizer equalizer, MoveReason step) {
+        if (timers.equalizing.contains(step)) {
             return true;
         }
-        Optional<LoadEqualizer.Gap> gap = evening.tooWide(any -> true);
+        Optional<LoadEqualizer.Gap> gap = equalizer.tooWide(any -> true);
         if (gap.isEmpty()) {
             timers.wideSince.remove(step);
             return false;
@@ -207,25 +207,25 @@ final class Planner {
         return layout.running.stream().anyMatch(move -> move.reason() == step);
     }
 
-    private void even(LoadEqualizer evening, MoveReason step) {
-        boolean begins = timers.evening.contains(step) || evening.canNarrowAWideGap();
-        boolean goesOn = (begins && evening.close()) || isRunning(step);
+    private void even(LoadEqualizer equalizer, MoveReason step) {
+        boolean begins = timers.equalizing.contains(step) || equalizer.canNarrowAWideGap();
+        boolean goesOn = (begins && equalizer.close()) || isRunning(step);
         if (!goesOn && !timers.filling.isEmpty()) {
             // A new broker that cannot be filled must not keep the others from being evened out.
             Set<Integer> filled = Set.copyOf(timers.filling);
             timers.filling.clear();
-            timers.evening.remove(step);
-            Optional<LoadEqualizer.Gap> left = evening.tooWide(gap -> filled.contains(gap.low().id));
-            if (isDue(evening, step)) {
-                even(evening, step);
+            timers.equalizing.remove(step);
+            Optional<LoadEqualizer.Gap> left = equalizer.tooWide(gap -> filled.contains(gap.low().id));
+            if (isDue(equalizer, step)) {
+                even(equalizer, step);
             } else {
-                left.map(evening::obstacle).ifPresent(obstacles::add);
+                left.map(equalizer::obstacle).ifPresent(obstacles::add);
             }
         } else if (goesOn) {
-            timers.evening.add(step);
+            timers.equalizing.add(step);
         } else {
-            timers.evening.remove(step);
-            evening.tooWide(any -> true).map(evening::obstacle).ifPresent(obstacles::add);
+            timers.equalizing.remove(step);
+            equalizer.tooWide(any -> true).map(equalizer::obstacle).ifPresent(obstacles::add);
         }
     }
 }

@@ -31,7 +31,7 @@ final class Timers {
     final Map<MoveReason, Long> wideSince = new EnumMap<>(MoveReason.class);
 
     /** The steps, of EVEN and LEADERS, that are evening out loads, and go on without another wait. */
-    final Set<MoveReason> evening = EnumSet.noneOf(MoveReason.class);
+    final Set<MoveReason> equalizing = EnumSet.noneOf(MoveReason.class);
     /**
      * If there are any, only these new brokers receive replicas: the gaps between the others were no reason to begin.
      */
@@ -56,7 +56,7 @@ final class Timers {
         copy.epochs.putAll(epochs);
         copy.relieved.addAll(relieved);
         copy.wideSince.putAll(wideSince);
-        copy.evening.addAll(evening);
+        copy.equalizing.addAll(equalizing);
         copy.progress.putAll(progress);
         copy.stalled.putAll(stalled);
         copy.failedForRoomAt.putAll(failedForRoomAt);
