@@ -9,9 +9,9 @@ import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 
 /**
- * Links one share session to one partition, which may run on different loops. The session passes its slot
- * to {@link Queues} to acquire records. A slot that has got none waits in the partition's line of members, and
- * costs nothing until the partition calls its {@link Owner}.
+ * Links one share session to one partition, which may run on different loops. The session passes its slot to
+ * {@link Queues} to acquire records. A slot that has got none waits in the partition's line of members, and costs
+ * nothing until the partition calls its {@link Owner}.
  */
 public final class MemberSlot {
     /** A share session. Its methods may be called on any thread. */

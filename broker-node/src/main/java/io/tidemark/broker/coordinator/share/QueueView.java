@@ -2,6 +2,7 @@ package io.tidemark.broker.coordinator.share;
 
 import io.tidemark.broker.core.share.RecordState;
 import io.tidemark.broker.core.share.Run;
+import io.tidemark.broker.core.share.ShareLeader;
 import io.tidemark.broker.core.share.ShareMemory;
 import io.tidemark.broker.core.share.SharedPartition;
 import io.tidemark.broker.storage.log.LogName;
@@ -51,12 +52,12 @@ public record QueueView(
         }
     }
 
-    /** @param loaded null before the load */
     static QueueView of(
-            SharePlace place, SharedPartition loaded, Map<String, MemberSlot> slots, long lastWriteMs, String problem) {
+            SharePlace place, ShareLeader leader, Map<String, MemberSlot> slots, long lastWriteMs, String problem) {
         QueueSettings settings = place.settings();
-        SharedPartition core =
-                loaded != null ? loaded : new SharedPartition(new ShareMemory(-1, List.of()), settings.limits());
+        SharedPartition core = leader.isLoaded()
+                ? leader.records()
+                : new SharedPartition(new ShareMemory(-1, List.of()), settings.limits());
         long nowMs = place.loop().now().ms();
         List<Run> runs = core.runs();
         return new QueueView(
@@ -68,7 +69,7 @@ public record QueueView(
                 place.partition().highWatermark(),
                 settings.limits().locks(),
                 slots.size(),
-                core.line().waiting(),
+                leader.waiting(),
                 runs,
                 holders(runs, slots, nowMs),
                 core.expiredLocks(),

@@ -20,9 +20,8 @@ import java.util.function.Predicate;
 
 /**
  * The entry point to the share partitions (queues) that this broker leads. It passes a session's fetches and
- * acknowledgements to the {@link ShareHost} of the group and partition, which it creates on demand.
- * May be called on any thread, unless a method says otherwise; callbacks run once, on the
- * loop of the partition.
+ * acknowledgements to the {@link ShareHost} of the group and partition, which it creates on demand. May be called on
+ * any thread, unless a method says otherwise; callbacks run once, on the loop of the partition.
  */
 public final class Queues {
     private final ShareContext context;

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 
 /**
  * The records of one partition as one share group sees them, while one broker leads it without a break. This is
- * the state machine of a share partition, without I/O or a clock. {@code ShareHost} passes events to {@link #step} on
- * the loop of the partition, and carries out the effects.
+ * the part of a {@link ShareLeader} that chooses, locks and finishes records, and gets the events about them. Other
+ * packages can only ask it questions.
  *
  * <pre>
  *   available  --acquired: one more delivery--------------------------&gt; held
@@ -31,7 +31,7 @@ public final class SharedPartition {
     private final Runs runs;
     private final StateWrites writes;
     private final PendingLetters letters;
-    private final WaitingLine line = new WaitingLine();
+    private final WaitingLine line;
 
     /** No lock ends earlier. */
     private long firstLockEndMs = Long.MAX_VALUE;
@@ -42,6 +42,11 @@ public final class SharedPartition {
     private long logStart = Long.MIN_VALUE;
 
     public SharedPartition(ShareMemory stored, ShareLimits limits) {
+        this(stored, limits, new WaitingLine());
+    }
+
+    SharedPartition(ShareMemory stored, ShareLimits limits, WaitingLine line) {
+        this.line = line;
         this.runs = new Runs(stored.start());
         this.writes = new StateWrites(stored.start());
         this.letters = new PendingLetters(runs, writes);
@@ -55,7 +60,7 @@ public final class SharedPartition {
         }
     }
 
-    public List<ShareEffect> step(MonoTime now, ShareLimits limits, ShareEvent event) {
+    List<ShareEffect> step(MonoTime now, ShareLimits limits, ShareEvent event) {
         List<ShareEffect> effects = new ArrayList<>(2);
         if (event instanceof ShareEvent.Ended) {
             writes.refuseAll(effects);
@@ -105,20 +110,20 @@ public final class SharedPartition {
     // ---- handing out ----
 
     /** Returns the offsets to read, from the first available record on; null if nothing may be handed out (Q4.3). */
-    public Span offer(long visibleEnd) {
+    Span offer(long visibleEnd) {
         long next = runs.availableFrom(runs.start()).first();
         long end = isFull() ? Math.min(visibleEnd, runs.end()) : visibleEnd;
         return hasStarted() && next < end ? new Span(next, end - 1) : null;
     }
 
     /** Returns the waiting member that gets records next; null if none can get any (Q5.8). */
-    public String nextInLine(long visibleEnd, ShareLimits limits) {
+    String nextInLine(long visibleEnd, ShareLimits limits) {
         Span offer = offer(visibleEnd);
         return offer == null ? null : line.first(offer, member -> room(member, limits) > 0);
     }
 
     /** The records that a member may add to those that it holds (Q4.5, Q4.6). */
-    public long room(String member, ShareLimits limits) {
+    long room(String member, ShareLimits limits) {
         return Math.min(limits.locks() - count(RecordState.HELD), fairRoom(member, limits));
     }
 
@@ -259,21 +264,17 @@ public final class SharedPartition {
     }
 
     /** The stored start offset is at least this, unless the offsets of the group were altered or deleted. */
-    public long confirmedStart() {
+    long confirmedStart() {
         return writes.confirmedStart();
     }
 
     /** True if the stored state says all that this one does, so that it can be dropped. */
-    public boolean isAtRest() {
+    boolean isAtRest() {
         return count(RecordState.HELD) == 0 && writes.allConfirmed() && letters.count() == 0;
     }
 
     public boolean isFull() {
         return runs.all().size() >= MOST_RUNS;
-    }
-
-    public WaitingLine line() {
-        return line;
     }
 
     public long start() {

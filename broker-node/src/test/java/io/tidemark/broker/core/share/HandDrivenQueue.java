@@ -14,6 +14,7 @@ final class HandDrivenQueue {
 
     final SimulatedStore store = new SimulatedStore();
     final List<ErrorCode> answers = new ArrayList<>();
+    final WaitingLine line = new WaitingLine();
     final SharedPartition core;
     ShareLimits limits;
     long nowMs;
@@ -23,7 +24,7 @@ final class HandDrivenQueue {
     HandDrivenQueue(int batchSize, int deliveries) {
         this.batchSize = batchSize;
         this.limits = new ShareLimits(deliveries, 2_000, LOCK_MS, true, false, 5_000);
-        this.core = new SharedPartition(store.read(0), limits);
+        this.core = new SharedPartition(store.read(0), limits, line);
         step(new ShareEvent.StartChosen(0));
     }
 
@@ -42,7 +43,7 @@ final class HandDrivenQueue {
 
     /** Reads a hundred batches. */
     List<Run> acquire(String member, Demand demand) {
-        core.line().join(member);
+        line.join(member);
         Span offer = core.offer(Long.MAX_VALUE);
         if (offer == null) {
             return List.of();

@@ -11,12 +11,14 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
  * One history of a share partition, from a seed. Members die, answer late, or acknowledge what they no longer hold;
- * leaders change; writes are lost, late, doubled or unanswered. A calm phase follows.
+ * sessions, leaders and state epochs change; loads and reads fail; writes are lost, late, doubled or unanswered. A calm
+ * phase follows. This class plays the host of a {@link ShareLeader}; {@link QueueJudge} and {@link LineJudge} check it.
  */
 public final class QueueSimulation {
     private static final int LOCK_MS = 1_000;
@@ -33,13 +35,15 @@ public final class QueueSimulation {
     /** The records that each member believes it holds. */
     private final Map<String, List<Span>> members = new TreeMap<>();
 
-    /** For each waiting member without records, how often others were served before it. */
-    private final Map<String, Integer> overtaken = new TreeMap<>();
+    /** The loads, calls and reads under way. They end with their leader. */
+    private final List<Runnable> turns = new ArrayList<>();
 
     private final Map<Long, Runnable> unanswered = new HashMap<>();
     private final List<Runnable> underWay = new ArrayList<>();
     private final List<Runnable> late = new ArrayList<>();
-    private SharedPartition core;
+    private ShareLeader core;
+    private LineJudge lineJudge;
+    private int stateEpoch;
     private int epoch;
     private long nowMs;
     private long logStart;
@@ -71,7 +75,7 @@ public final class QueueSimulation {
         elect();
         for (int step = 0; step < 400; step++) {
             act("m" + random.nextInt(members.size()));
-            deal();
+            takeTurns();
         }
         calm = true;
         long deadlineMs = nowMs + LOCK_MS + 2 * WAIT_MS;
@@ -80,7 +84,7 @@ public final class QueueSimulation {
             do {
                 members.keySet().forEach(this::acknowledge);
                 members.keySet().forEach(this::fetch);
-            } while (deal() || runOne(underWay));
+            } while (takeTurns() || runOne(underWay));
             pass(100);
         }
         judge.checkFinished(logStart, logEnd);
@@ -88,7 +92,9 @@ public final class QueueSimulation {
 
     private void act(String member) {
         int dice = random.nextInt(100);
-        if (dice < 25) {
+        if (dice < 3) {
+            changeSession(member);
+        } else if (dice < 25) {
             fetch(member);
         } else if (dice < 55) {
             acknowledge(member);
@@ -110,10 +116,11 @@ public final class QueueSimulation {
         } else if (dice < 14) {
             judge.sessionOver(member);
             step(new ShareEvent.SessionOver(member));
+        } else if (dice < 15) {
+            stateEpoch++; // The leader is not notified.
         } else if (dice < 19) {
             step(new ShareEvent.Ended());
-            QueueJudge.require(unanswered.isEmpty(), "Q3.7: an acknowledgement is never answered");
-            elect();
+            step(new ShareEvent.LettersSought());
         } else {
             judge.checkFinished(logStart, store.start());
             logStart += random.nextLong(logEnd - logStart + 1);
@@ -121,13 +128,32 @@ public final class QueueSimulation {
         }
     }
 
+    private void changeSession(String member) {
+        switch (random.nextInt(3)) {
+            case 0 -> step(new ShareEvent.Joined(member));
+            case 1 -> step(new ShareEvent.Left(member));
+            default -> step(new ShareEvent.Pass(member));
+        }
+    }
+
     private void elect() {
+        QueueJudge.require(unanswered.isEmpty(), "Q3.7: an acknowledgement is never answered");
         judge.leaderChanged();
-        overtaken.clear();
-        core = new SharedPartition(store.read(++epoch), limits);
-        members.keySet().forEach(core.line()::join);
-        step(new ShareEvent.StartChosen(logEnd));
-        step(new ShareEvent.LogStartMoved(logStart));
+        turns.clear();
+        epoch++;
+        core = new ShareLeader();
+        lineJudge = new LineJudge(core, limits);
+    }
+
+    /** Reads the stored state now, and answers later. */
+    private void load() {
+        ShareEvent outcome = calm || random.nextInt(12) > 0
+                ? new ShareEvent.Loaded(stateEpoch, store.read(epoch), logEnd)
+                : ShareEvent.LoadFailed.values()[random.nextInt(3)];
+        turns.add(() -> {
+            step(outcome);
+            step(new ShareEvent.LogStartMoved(logStart));
+        });
     }
 
     private void append() {
@@ -137,6 +163,7 @@ public final class QueueSimulation {
             batches.add(batch);
             judge.appended(batch);
         }
+        step(new ShareEvent.Tick());
     }
 
     /** The core gets a tick only if it has asked for one. */
@@ -148,37 +175,50 @@ public final class QueueSimulation {
     }
 
     private void fetch(String member) {
-        core.line().waits(member, null);
-        if (core.runs().stream().noneMatch(run -> run.isHeldBy(member))) {
-            overtaken.putIfAbsent(member, 0);
+        if (!lineJudge.hasJoined(member)) {
+            step(new ShareEvent.Joined(member));
+        }
+        for (ShareEffect effect : step(new ShareEvent.Fetch(member, logEnd))) {
+            if (effect instanceof ShareEffect.Read read) {
+                turns.add(() -> read(member, read.offer().first()));
+            }
         }
     }
 
-    /** Serves the line as a host does. Returns true if anybody was called. */
-    private boolean deal() {
-        int calls = 0;
-        for (String member = core.nextInLine(logEnd, limits);
-                member != null;
-                member = core.nextInLine(logEnd, limits)) {
-            QueueJudge.require(++calls <= logEnd, "Q7.6: a member is called in vain, again and again");
-            long first = core.offer(logEnd).first();
-            List<Span> read = batches.stream()
-                    .filter(batch -> batch.last() >= first)
-                    .limit(1 + random.nextInt(6))
-                    .toList();
-            Span covered = new Span(
-                    first,
-                    read.isEmpty() ? logEnd - 1 : read.get(read.size() - 1).last());
-            step(new ShareEvent.Acquire(
-                    member,
-                    new Demand(1 + random.nextInt(20), 1 + random.nextInt(20), random.nextBoolean()),
-                    covered,
-                    read));
+    private void answerCall(String member) {
+        if (!lineJudge.hasJoined(member)) {
+            return;
         }
-        QueueJudge.require(
-                overtaken.isEmpty() || core.offer(logEnd) == null || core.count(RecordState.HELD) >= limits.locks(),
-                "Q7.6: a member waits beside free records");
-        return calls > 0;
+        if (calm || random.nextInt(8) > 0) {
+            fetch(member);
+        } else {
+            step(new ShareEvent.Pass(member));
+        }
+    }
+
+    private void read(String member, long first) {
+        if (!calm && random.nextInt(8) == 0) {
+            step(random.nextBoolean() ? ShareEvent.ReadEnded.DECLINED : ShareEvent.ReadEnded.FAILED);
+            return;
+        }
+        List<Span> read = batches.stream()
+                .filter(batch -> batch.last() >= first)
+                .limit(1 + random.nextInt(6))
+                .toList();
+        Span covered = new Span(
+                first, read.isEmpty() ? logEnd - 1 : read.get(read.size() - 1).last());
+        Demand demand = new Demand(1 + random.nextInt(20), 1 + random.nextInt(20), random.nextBoolean());
+        apply(new ShareEvent.Acquire(member, demand, covered, read));
+        step(ShareEvent.ReadEnded.DONE);
+    }
+
+    /** Ends some loads, calls and reads, or all in the calm phase. Returns true if there was any. */
+    private boolean takeTurns() {
+        int taken = 0;
+        while ((calm || random.nextInt(4) > 0) && runOne(turns)) {
+            QueueJudge.require(++taken <= 2 * logEnd + 100, "Q7.6: a member is called in vain, again and again");
+        }
+        return taken > 0;
     }
 
     private void acknowledge(String member) {
@@ -195,7 +235,10 @@ public final class QueueSimulation {
     }
 
     private void send(String member, Acknowledgement one) {
-        long start = core.start();
+        if (!core.isLoaded()) {
+            return;
+        }
+        long start = core.records().start();
         long token = ++tokens;
         List<ShareEffect> effects =
                 core.step(new MonoTime(nowMs), limits, new ShareEvent.Acknowledge(token, member, List.of(one)));
@@ -205,15 +248,35 @@ public final class QueueSimulation {
                         && answer.error() != ErrorCode.NONE);
         unanswered.put(token, refused ? () -> {} : judge.acknowledged(member, one, start, nowMs));
         carryOut(effects);
+        proceed();
     }
 
-    private void step(ShareEvent event) {
-        carryOut(core.step(new MonoTime(nowMs), limits, event));
+    private List<ShareEffect> step(ShareEvent event) {
+        List<ShareEffect> effects = apply(event);
+        proceed();
+        return effects;
+    }
+
+    private void proceed() {
+        if (!core.isRetired()) {
+            apply(new ShareEvent.Proceed(logEnd));
+        }
+        if (core.isRetired()) {
+            elect();
+        }
+    }
+
+    private List<ShareEffect> apply(ShareEvent event) {
+        List<ShareEffect> effects = core.step(new MonoTime(nowMs), limits, event);
+        lineJudge.check(event, effects);
+        carryOut(effects);
+        return effects;
     }
 
     private void carryOut(List<ShareEffect> effects) {
-        judge.checkShape(core);
-        int sentIn = epoch;
+        if (core.isLoaded()) {
+            judge.checkShape(core.records());
+        }
         for (ShareEffect effect : effects) {
             if (effect instanceof ShareEffect.Acquired acquired
                     && !acquired.ranges().isEmpty()) {
@@ -224,10 +287,11 @@ public final class QueueSimulation {
                     confirm.run();
                 }
             } else if (effect instanceof ShareEffect.Write write) {
-                request(
-                        () -> store.write(sentIn, write.memory()),
-                        new ShareEvent.Written(true),
-                        new ShareEvent.Written(false));
+                write(write.memory(), epoch, core.stateEpoch());
+            } else if (effect instanceof ShareEffect.Load) {
+                turns.add(this::load);
+            } else if (effect instanceof ShareEffect.Call call) {
+                turns.add(() -> answerCall(call.member()));
             } else if (effect instanceof ShareEffect.WriteLetters letters) {
                 long[] offsets = letters.runs().stream()
                         .flatMapToLong(run -> LongStream.rangeClosed(run.first(), run.last()))
@@ -235,24 +299,33 @@ public final class QueueSimulation {
                         .toArray();
                 request(
                         () -> LongStream.of(offsets).forEach(judge::letterWritten),
-                        new ShareEvent.LettersWritten(offsets[offsets.length - 1] + 1),
+                        () -> new ShareEvent.LettersWritten(offsets[offsets.length - 1] + 1),
                         new ShareEvent.LettersFailed());
             }
         }
     }
 
+    /** The coordinator fences a write that names an old state epoch. */
+    private void write(ShareMemory memory, int leaderEpoch, int namedStateEpoch) {
+        request(
+                () -> {
+                    if (namedStateEpoch == stateEpoch) {
+                        store.write(leaderEpoch, memory);
+                    }
+                },
+                () -> namedStateEpoch == stateEpoch ? new ShareEvent.Written(true) : new ShareEvent.Ended(),
+                new ShareEvent.Written(false));
+    }
+
     private void served(String member, List<Run> ranges) {
-        overtaken.remove(member);
-        overtaken.replaceAll((other, times) -> times + 1);
-        overtaken.values().forEach(times -> QueueJudge.require(times < members.size(), "Q7.6: a member starves"));
         for (Run range : ranges) {
-            judge.handedOut(member, range, core.start(), nowMs);
+            judge.handedOut(member, range, core.records().start(), nowMs);
             members.get(member).add(new Span(range.first(), range.last()));
         }
     }
 
     /** Of eight requests one is lost, one is late, one is done without an answer, and one is done again later. */
-    private void request(Runnable work, ShareEvent success, ShareEvent failure) {
+    private void request(Runnable work, Supplier<ShareEvent> success, ShareEvent failure) {
         int sentIn = epoch;
         underWay.add(() -> {
             int dice = calm ? 7 : random.nextInt(8);
@@ -263,7 +336,7 @@ public final class QueueSimulation {
                 late.add(work);
             }
             if (sentIn == epoch) {
-                step(dice >= 3 ? success : failure);
+                step(dice >= 3 ? success.get() : failure);
             }
         });
     }

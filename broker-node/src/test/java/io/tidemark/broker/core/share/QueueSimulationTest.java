@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks in random histories of {@link QueueSimulation} that delivery is safe, complete and fair (Q7.1 to Q7.6), and
+ * Checks in random histories of {@link QueueSimulation} that delivery is safe, complete and fair (Q7.1 to Q7.7), and
  * that planted bugs are found. {@code -Dqueue.seeds=N} runs more histories.
  */
 @Tag("cluster")
@@ -44,7 +44,12 @@ class QueueSimulationTest {
                 "Q7.2", "main", "Run", "next, deliveries,", "next, next.code() == 0 ? deliveries - 1 : deliveries,"),
         FAILED_WRITE_COUNTS("Q7.", "main", "StateWrites", "if (success)", "if (true)"),
         ARCHIVED_BEFORE_ITS_LETTER("Q7.4", "main", "PendingLetters", "Math.min(run.last(), below - 1)", "run.last()"),
-        LINE_HAS_NO_ORDER("Q7.6", "main", "WaitingLine", "new LinkedHashMap<>", "new java.util.TreeMap<>");
+        STALE_STATE_EPOCH_STAYS("Q3.9", "main", "ShareLeader", "load.stateEpoch() == stateEpoch", "true"),
+        EARLIER_LOAD_ADMITS("Q3.9", "main", "Admission", "List.copyOf(covered)", "List.copyOf(pending)"),
+        CALL_OUTLIVES_ITS_MEMBER("Q7.7", "main", "WaitingLine", "passes(member);", "stepsOut(member);"),
+        READ_OUTLIVES_ITS_SESSION("Q7.7", "main", "ShareLeader", "!line.isReadFor(acquire.member())", "false"),
+        MEMBER_IS_SERVED_TWICE("Q5.8", "main", "ShareLeader", "line.isReading() ||", ""),
+        LINE_HAS_NO_ORDER("Q5.8", "main", "WaitingLine", "new LinkedHashMap<>", "new java.util.TreeMap<>");
 
         private final String rule;
         private final Path source;

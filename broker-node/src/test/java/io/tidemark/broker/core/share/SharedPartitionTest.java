@@ -79,7 +79,7 @@ class SharedPartitionTest {
     void q4_6_everyMemberGetsItsShare(int members, int batch, long share) {
         HandDrivenQueue crowded = new HandDrivenQueue(batch, 5);
         List<String> names = IntStream.range(0, members).mapToObj(i -> "m" + i).toList();
-        names.forEach(crowded.core.line()::join);
+        names.forEach(crowded.line::join);
         for (String name : names) {
             assertThat(crowded.acquire(name, USUAL).stream()
                             .mapToLong(Run::size)
