@@ -18,6 +18,7 @@ steps:
   - {at: 3s, do: pause, node: leader of orders-0, as: zombie}
   - {at: 3s, do: await, until: new-leader, partition: orders-0}
   - {at: 9s, do: resume, node: zombie}
+  - {at: 13s, do: await, until: explained, cause: "got no processor"}
 length: 14s
 expect:
   unavailable-ms: {most: 10000}

@@ -14,6 +14,7 @@ workload:
     - {name: reader}
 steps:
   - {at: 30s, do: slow-disk, node: 3, delay: 400ms, for: 16s}
+  - {at: 47s, do: await, until: explained, cause: "waiting for broker 3*writes to *broker-3"}
 length: 48s
 expect:
   changes: {least: 4}

@@ -19,6 +19,7 @@ steps:
   - {after: 2s, do: pause, node: 3, for: 1s}
   - {after: 2s, do: pause, node: 3, for: 1s}
   - {after: 2s, do: pause, node: 3, for: 1s}
+  - {at: 43s, do: await, until: explained, cause: "waiting for broker 3*got no processor"}
 length: 44s
 expect:
   changes: {least: 4}

@@ -5,6 +5,7 @@ usage: disk.py DIRECTORY PLACE DELAY_FILE
 
 DELAY_FILE holds the delay in milliseconds, 0 for none, and may change at any time. With the word "fail" in it every
 call ends with an I/O error, with "hang" no sync of a file returns, except for segments, and with "freeze" no write or sync.
+With "sync 300" or "read 300" only syncs or reads are delayed.
 Ends when PLACE is unmounted, or with SIGTERM.
 Linux only; needs root and Python 3 with fusepy (on Debian: apt-get install -y python3-fusepy).
 """
@@ -31,6 +32,9 @@ class SlowDisk(fuse.Operations):
             time.sleep(0.05)
         if operation not in ("release", "releasedir", "destroy") and self._state() == "fail":
             raise fuse.FuseOSError(errno.EIO)
+        kind, _, delay = self._state().partition(" ") if operation in ("read", "fsync") else ("", "", "")
+        if delay and operation.endswith(kind):
+            time.sleep(int(delay) / 1000)
         return super().__call__(operation, *arguments)
 
     def _state(self):

@@ -37,11 +37,12 @@ public record LatencySummary(String verdict, long sinceMs, long slowMs, List<Kin
     /**
      * One slow request.
      *
+     * @param timeMs its arrival, by the clock of its broker
      * @param topic null if it concerns no partition
      * @param text its time as the sum of its stages
      */
     public record Slow(
-            long ageMs,
+            long timeMs,
             int broker,
             String client,
             String topic,

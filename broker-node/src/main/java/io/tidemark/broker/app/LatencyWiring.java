@@ -43,21 +43,20 @@ final class LatencyWiring implements Part {
     public void register(Registry registry) {
         registry.jobs().every(TICK_MS, "add up the times of requests", () -> times.tick(System.nanoTime()));
         registry.questions()
-                .answer(
-                        LatencySurvey.QUESTION,
-                        wanted -> CompletableFuture.completedFuture(times.report(wanted, System.nanoTime())));
+                .answer(LatencySurvey.QUESTION, wanted -> CompletableFuture.completedFuture(report(wanted)));
         registry.health().add(new RequestMetrics(broker.id(), times));
         registry.resources().register(OwnResource.LATENCY, new LatencyHandler(survey, waiter));
         registry.health().add("/latency", this::page);
     }
 
+    private LatencyReport report(LatencyReport.Wanted wanted) {
+        return times.report(wanted, System.nanoTime(), System.currentTimeMillis());
+    }
+
     private Page.Answer page(Map<String, String> query) {
         try {
             return new Page.Answer(
-                    200,
-                    "application/json",
-                    Question.json(times.report(LatencySurvey.wanted(query::get), System.nanoTime())) + "\n",
-                    Map.of());
+                    200, "application/json", Question.json(report(LatencySurvey.wanted(query::get))) + "\n", Map.of());
         } catch (IllegalArgumentException e) {
             return Page.Answer.text(400, e.getMessage() + "\n");
         }
@@ -66,7 +65,7 @@ final class LatencyWiring implements Part {
     /** Returns the line for {@code why}. Only a broker that has had slow requests asks the others for their stalls. */
     Optional<String> ofPartition(LogName name) {
         LatencyReport.Wanted wanted = new LatencyReport.Wanted(60_000, name.topic(), name.partition(), null);
-        return times.report(wanted, System.nanoTime()).kinds().stream().anyMatch(kind -> kind.slow() > 0)
+        return report(wanted).kinds().stream().anyMatch(kind -> kind.slow() > 0)
                 ? Optional.of(
                         "last minute: " + survey.take(wanted, WHY_PATIENCE_MS).verdict())
                 : Optional.empty();

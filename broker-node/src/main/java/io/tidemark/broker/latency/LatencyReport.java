@@ -7,10 +7,11 @@ import java.util.Map;
  * One broker's account of its slow requests and its stalls: the page {@code /latency}, and the answer to other brokers.
  * Moments are given as ages, so the reports of brokers with wrong clocks can be joined.
  *
+ * @param timeMs the broker's wall clock, so that a slow request shows with the time that its log has
  * @param upMs the age of the broker's process, which knows nothing older
  * @param slowMs its {@code request.slow.ms}
  */
-public record LatencyReport(double upMs, long slowMs, List<OfKind> kinds, List<Blame> stalls) {
+public record LatencyReport(long timeMs, double upMs, long slowMs, List<OfKind> kinds, List<Blame> stalls) {
     /**
      * Selects slow requests. The percentiles always cover all requests.
      *

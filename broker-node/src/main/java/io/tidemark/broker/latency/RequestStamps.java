@@ -43,6 +43,7 @@ public class RequestStamps extends Stamps {
     int bytes;
     int throttleMs;
     String quota = "";
+    boolean socketWasFull;
 
     /** The error codes of the response; null if it has only {@link #successes}. */
     Map<Errors, Integer> errors;
@@ -106,6 +107,11 @@ public class RequestStamps extends Stamps {
     /** Marks the moment at which all earlier responses had left, and this one went to the socket. */
     public final void released(long now) {
         released = Math.min(released, now);
+    }
+
+    /** Only a response that the socket did not take at once can have waited for its client. */
+    public final void socketWasFull(boolean full) {
+        socketWasFull = full;
     }
 
     /** Fills in the moments of the request, without gaps and in ascending order, so that its stages add up. */

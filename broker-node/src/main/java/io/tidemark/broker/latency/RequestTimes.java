@@ -127,13 +127,13 @@ public final class RequestTimes {
                 .map(Percentiles::of);
     }
 
-    public synchronized LatencyReport report(LatencyReport.Wanted wanted, long now) {
+    public synchronized LatencyReport report(LatencyReport.Wanted wanted, long now, long timeMs) {
         drainLoops();
         long from = now - Math.min(KEPT_NANOS, TimeUnit.MILLISECONDS.toNanos(wanted.sinceMs()));
         List<LatencyReport.OfKind> kinds = Stream.of(Explained.values())
                 .map(kind -> history.report(kind, Histograms.pack(delays(kind, from)), wanted, from, now))
                 .toList();
-        return new LatencyReport((now - started) / 1e6, history.slowMs(), kinds, history.stalls(from, now));
+        return new LatencyReport(timeMs, (now - started) / 1e6, history.slowMs(), kinds, history.stalls(from, now));
     }
 
     private Histogram delays(Explained kind, long from) {

@@ -42,6 +42,7 @@ final class SlowRequest {
     private final Stamps stamps = new Stamps();
     private final long throttleNanos;
     private final String quota;
+    private final boolean socketWasFull;
 
     /** Copies the facts, since the stamps of a request keep its connection in memory. */
     SlowRequest(Explained kind, RequestStamps request, long[] timeline) {
@@ -50,6 +51,7 @@ final class SlowRequest {
         this.partition = request.topic == null ? null : new LogName(request.topic, request.partition);
         this.explainedTo = request.explainedTo;
         this.at = timeline;
+        this.socketWasFull = request.socketWasFull;
         this.throttleNanos = request.throttleMs * 1_000_000L;
         this.quota = request.quota;
         stamps.decidedBy(request);
@@ -128,7 +130,7 @@ final class SlowRequest {
             case STARTED -> Cause.COORDINATOR;
             case ADMITTED -> stamps.workCause;
             case RESUMED -> stamps.waitCause;
-            case RELEASED -> Cause.CLIENT;
+            case RELEASED -> socketWasFull ? Cause.CLIENT : Cause.BUSY;
             default -> Cause.BUSY;
         };
         return switch (cause) {

@@ -47,6 +47,9 @@ final class Responses implements LoopHost.Flushable {
     /** The newest response that the socket has not taken whole; null if there is none. */
     private Progress sending;
 
+    /** True from a flush that has left bytes behind until all responses are sent. */
+    private boolean congested;
+
     /** The moment at which the last response was sent, in nanoseconds. */
     private long sentAt = Long.MIN_VALUE;
 
@@ -66,7 +69,8 @@ final class Responses implements LoopHost.Flushable {
 
     /** Reports a response that waits for its client to read. Called every few seconds. */
     void review() {
-        if (sending != null) {
+        if (congested) {
+            sending.socketWasFull(true);
             connection.host().counts().stillSending(sending, System.nanoTime());
         }
     }
@@ -99,13 +103,13 @@ final class Responses implements LoopHost.Flushable {
 
     private void writeReady() {
         while (!inPortions && !calls.isEmpty() && calls.peekFirst().ready()) {
-            sending = calls.peekFirst().stamps();
-            sending.released(System.nanoTime());
+            calls.peekFirst().stamps().released(System.nanoTime());
             List<Object> portion = calls.peekFirst().takePortion(PARTS_AT_A_TIME);
             if (portion == null) {
                 write(calls.pollFirst());
             } else {
                 inPortions = true;
+                sending = calls.peekFirst().stamps();
                 write(portion).addListener(sent -> connection.host().afterReads(this::portionSent));
             }
         }
@@ -135,6 +139,7 @@ final class Responses implements LoopHost.Flushable {
             write(parts).addListener(ChannelFutureListener.CLOSE);
             progress.finish();
         } else {
+            sending = progress;
             write(parts).addListener(progress);
         }
     }
@@ -171,7 +176,9 @@ final class Responses implements LoopHost.Flushable {
         void finish() {
             if (!finished) {
                 finished = true;
+                socketWasFull(congested);
                 sending = sending == this ? null : sending;
+                congested &= sending != null;
                 sentAt = System.nanoTime();
                 connection.host().counts().finished(this, sentAt);
             }
@@ -185,6 +192,7 @@ final class Responses implements LoopHost.Flushable {
         boolean corked = regions && context.pipeline().get(TlsWriter.class) == null && cork(true);
         regions = false;
         context.flush();
+        congested = sending != null && !unflushed;
         if (corked) {
             cork(false);
         }

@@ -10,8 +10,7 @@ import io.tidemark.node.Moment;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.time.LocalTime;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -54,7 +53,7 @@ public final class Latency extends ClientCommand {
     protected void run(Cluster cluster) throws IOException {
         LatencySummary summary = new OwnCalls(cluster)
                 .latency("since=" + since + parameter("topic", topic) + parameter("client", client));
-        print(OwnCalls.JSON.convertValue(summary, Map.class), lines(summary, LocalTime.now(ZoneId.systemDefault())));
+        print(OwnCalls.JSON.convertValue(summary, Map.class), lines(summary));
     }
 
     /** Brokers keep only the start of a long client id, and no topic has so long a name. */
@@ -66,7 +65,7 @@ public final class Latency extends ClientCommand {
                                 value.substring(0, Math.min(LONGEST_NAME, value.length())), StandardCharsets.UTF_8);
     }
 
-    static List<String> lines(LatencySummary summary, LocalTime now) {
+    private List<String> lines(LatencySummary summary) {
         List<String> lines = new ArrayList<>(List.of(summary.verdict()));
         String period = summary.sinceMs() == 60_000
                 ? "minute"
@@ -74,32 +73,31 @@ public final class Latency extends ClientCommand {
                         ? summary.sinceMs() / 60_000 + " min"
                         : summary.sinceMs() / 1_000 + " s";
         for (LatencySummary.Kind kind : summary.kinds()) {
-            lines.add(String.format(
-                            Locale.ROOT,
-                            "%s, last %s: %,d request%s, median %s, p99 %s; ",
-                            kind.request(),
-                            period,
-                            kind.requests(),
-                            kind.requests() == 1 ? "" : "s",
-                            Quantities.millis(kind.medianMs()),
-                            Quantities.millis(kind.p99Ms()))
-                    + (kind.slow() == 0
-                            ? "none slow"
-                            : String.format(Locale.ROOT, "%,d slow (%d ms or more)", kind.slow(), summary.slowMs())));
+            lines.add(kind.request() + ", last " + period + ": " + figures(kind, summary.slowMs()));
             kind.causes().stream()
                     .filter(share -> share.percent() >= 0.5)
                     .forEach(share ->
                             lines.add(String.format(Locale.ROOT, "%4.0f %%  %s", share.percent(), share.text())));
-            kind.slowest().stream()
-                    .limit(1)
-                    .forEach(slow -> lines.add("  slowest: "
-                            + DateTimeFormatter.ofPattern("HH:mm:ss.SSS")
-                                    .format(now.minus(Duration.ofMillis(slow.ageMs())))
-                            + " " + slow.client()
-                            + (slow.topic() == null ? "" : " " + slow.topic() + "-" + slow.partition()) + " at broker "
-                            + slow.broker() + ", " + slow.text()));
+            kind.slowest().stream().limit(1).map(Latency::slowest).forEach(lines::add);
         }
         lines.addAll(summary.notes());
         return lines;
+    }
+
+    private String figures(LatencySummary.Kind kind, long slowMs) {
+        String all = String.format(Locale.ROOT, "%,d request%s", kind.requests(), kind.requests() == 1 ? "" : "s");
+        String slow = kind.slow() == 0
+                ? "none slow"
+                : String.format(Locale.ROOT, "%,d slow (%d ms or more)", kind.slow(), slowMs);
+        return all + ", median " + Quantities.millis(kind.medianMs()) + ", p99 " + Quantities.millis(kind.p99Ms())
+                + (topic == null && client == null ? "; " : "; of the selected ones ") + slow;
+    }
+
+    private static String slowest(LatencySummary.Slow slow) {
+        String time = DateTimeFormatter.ofPattern("HH:mm:ss.SSS")
+                .format(Instant.ofEpochMilli(slow.timeMs()).atZone(ZoneId.systemDefault()));
+        String partition = slow.topic() == null ? "" : " " + slow.topic() + "-" + slow.partition();
+        return "  slowest: " + time + " " + slow.client() + partition + " at broker " + slow.broker() + ", "
+                + slow.text();
     }
 }

@@ -65,7 +65,7 @@ public enum Action {
     ERASE_TABLE("erase-table", Nodes.NONE, "deletes half of its keys, aborts, and commits another one", "table"),
     READ_TABLE("read-table", Nodes.NONE, "lets its first replica lead, and reads it", "table"),
     NOTE("note", Nodes.NEEDED, "only gives nodes a name, with as"),
-    AWAIT("await", Nodes.NONE, "waits for a condition", "until", "partition?", "size?", "within?");
+    AWAIT("await", Nodes.NONE, "waits for a condition", "until", "partition?", "size?", "cause?", "within?");
 
     private final String key;
     private final Nodes nodes;

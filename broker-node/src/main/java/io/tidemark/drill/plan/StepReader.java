@@ -102,13 +102,17 @@ final class StepReader {
         if (ofDisks && cluster.directories().isEmpty()) {
             throw item.wrong("await " + until + " needs cluster.directories");
         }
-        boolean ofOne =
-                !ofDisks && !Set.of("full-isr", "acks", "commits", "repaired").contains(until);
+        boolean ofOne = !ofDisks
+                && !Set.of("full-isr", "acks", "commits", "repaired", "explained")
+                        .contains(until);
         if (ofOne && !arguments.containsKey("partition")) {
             throw item.wrong("await " + until + " needs partition");
         }
         if (until.equals("commits") && workload.processors().isEmpty()) {
             throw item.wrong("await commits needs a processor in the workload");
+        }
+        if (until.equals("explained") != arguments.containsKey("cause")) {
+            throw item.wrong("cause is only for await explained, which needs it");
         }
         if (until.equals("isr-size") != arguments.containsKey("size")) {
             throw item.wrong("size is only for await isr-size, which needs it");
@@ -277,6 +281,9 @@ final class StepReader {
                 }
                 return value.text();
             }
+            case "cause" -> {
+                return value.text();
+            }
             case "size" -> {
                 return Long.toString(value.number(0, 100));
             }
@@ -322,7 +329,8 @@ final class StepReader {
                         "repaired",
                         "log-copying",
                         "logs-moved",
-                        "disks-even");
+                        "disks-even",
+                        "explained");
             }
             default -> throw value.wrong("unknown argument " + name);
         }

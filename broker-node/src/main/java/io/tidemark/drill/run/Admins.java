@@ -1,12 +1,16 @@
 package io.tidemark.drill.run;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.drill.Answers;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.PartitionView;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
+import io.tidemark.model.LatencySummary;
+import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.ClientSettings;
 import io.tidemark.node.OwnAdmin;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -89,6 +93,18 @@ final class Admins implements AutoCloseable {
     /** Runs the check; for callers that retry by themselves. */
     void check() {
         check.run();
+    }
+
+    /** Returns the first line of {@code tidemark latency}, or the reason why there is none. */
+    String latency(long sinceS) {
+        try {
+            String json = get(new OwnAdmin(admin)
+                    .describe(
+                            OwnResource.LATENCY + "?since=" + Math.min(sinceS, LatencySummary.KEPT_MS / 1_000) + "s"));
+            return new ObjectMapper().readTree(json).path("verdict").asText();
+        } catch (DrillException | IOException e) {
+            return String.valueOf(e.getMessage());
+        }
     }
 
     void awaitBrokers(int count) {

@@ -12,7 +12,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Waits for the conditions that drill steps name. */
@@ -29,6 +33,7 @@ final class Conditions {
     private final List<TopicPartition> partitions;
     private final Map<TopicPartition, Integer> leadersBefore = new HashMap<>();
     private final Map<TopicPartition, Set<Integer>> targets = new HashMap<>();
+    private volatile long firstStepMs = Long.MAX_VALUE;
 
     Conditions(String bootstrap, Admins admins, Load load, List<TopicPartition> partitions) {
         this.bootstrap = bootstrap;
@@ -43,6 +48,7 @@ final class Conditions {
      * reassignment.
      */
     void remember(Step step) {
+        firstStepMs = Math.min(firstStepMs, System.currentTimeMillis());
         if (step.action() == Action.REASSIGN) {
             targets.put(
                     FaultInjector.partition(step.argument("partition")),
@@ -77,6 +83,26 @@ final class Conditions {
     void await(Step step, BooleanSupplier condition) {
         double limitS = Long.parseLong(step.arguments().getOrDefault("within", "" + USUAL_LIMIT_MS)) / 1000.0;
         Waiting.until(step.words(), limitS, condition);
+    }
+
+    /** Waits until the first line of {@code tidemark latency} has the step's cause, and returns that line. */
+    String awaitExplanation(Step step) {
+        Pattern cause = Pattern.compile(Stream.of(step.argument("cause").split("\\*"))
+                .map(Pattern::quote)
+                .collect(Collectors.joining(".*")));
+        RateLimiter rounds = RateLimiter.create(1);
+        AtomicReference<String> line = new AtomicReference<>("");
+        try {
+            await(step, () -> {
+                if (rounds.tryAcquire()) {
+                    line.set(admins.latency(Math.max(1, (System.currentTimeMillis() - firstStepMs) / 1_000)));
+                }
+                return cause.matcher(line.get()).find();
+            });
+        } catch (DrillException e) {
+            throw new DrillException(e.getMessage() + "; tidemark latency says: " + line.get(), e);
+        }
+        return "tidemark latency says: " + line.get();
     }
 
     private BooleanSupplier condition(Step step) {

@@ -87,7 +87,14 @@ final class FaultInjector {
      * @return undoes the step on the nodes where no later step has; any thread may run it
      */
     Runnable run(Step step) {
-        if (step.action() == Action.AWAIT) {
+        if (step.arguments().containsKey("cause")) {
+            // Kafka explains nothing, and a cluster that keeps running has the slow requests of other clients too.
+            tell.accept(
+                    cluster.isOwn() && !cluster.isKafka()
+                            ? conditions.awaitExplanation(step)
+                            : "left out: " + step.words());
+            return () -> {};
+        } else if (step.action() == Action.AWAIT) {
             tell.accept(step.words());
             disks.condition(step.argument("until"))
                     .ifPresentOrElse(holds -> conditions.await(step, holds), () -> conditions.await(step));

@@ -112,7 +112,8 @@ final class SlowDisks {
         set(node + "." + disk, "0");
     }
 
-    private void set(String node, String state) {
+    /** @param state as the first lines of disk.py describe it */
+    void set(String node, String state) {
         Path file = delays.get(node);
         if (file == null) {
             throw new DrillException("the disk of node " + node + " cannot be slowed");

@@ -139,6 +139,7 @@ class StampsTest {
         RequestStamps fetch = broker.receive(ApiKeys.FETCH, "a");
         fetch.answered(broker.now);
         fetch.released(broker.now);
+        fetch.socketWasFull(true);
         broker.pass(5_000);
         broker.loop.stillSending(fetch, broker.now);
         assertThat(blamedMs()).isEqualTo(Map.of(Cause.CLIENT, 5_000L));
@@ -191,7 +192,7 @@ class StampsTest {
 
     private LatencyReport.OfKind report(Explained kind, String client) {
         return broker.times
-                .report(new LatencyReport.Wanted(3_600_000, null, -1, client), broker.now)
+                .report(new LatencyReport.Wanted(3_600_000, null, -1, client), broker.now, 0)
                 .kinds()
                 .get(kind.ordinal());
     }

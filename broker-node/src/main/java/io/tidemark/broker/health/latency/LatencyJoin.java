@@ -1,5 +1,7 @@
 package io.tidemark.broker.health.latency;
 
+import com.google.common.base.Joiner;
+import com.google.common.collect.Maps;
 import io.tidemark.broker.latency.Culprit;
 import io.tidemark.broker.latency.Explained;
 import io.tidemark.broker.latency.Histograms;
@@ -10,7 +12,6 @@ import io.tidemark.broker.latency.LatencyReport.Spell;
 import io.tidemark.broker.latency.LatencyReport.Wanted;
 import io.tidemark.broker.latency.RequestTimes;
 import io.tidemark.model.LatencySummary;
-import io.tidemark.model.Quantities;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
@@ -61,11 +63,13 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
                 notes.add("broker " + broker + " has not kept the topics and clients of " + unnamed
                         + " slow requests; choose a shorter time, or no topic and client");
             }
-            if (report.upMs() < wanted.sinceMs()) {
-                notes.add("broker " + broker + " started " + Quantities.time((long) report.upMs())
-                        + " ago, and knows no earlier request");
-            }
         });
+        Set<Integer> young = Maps.filterValues(reports, report -> report.upMs() < wanted.sinceMs())
+                .keySet();
+        if (!young.isEmpty()) {
+            notes.add((young.size() == 1 ? "broker " : "brokers ")
+                    + Joiner.on(", ").join(young) + " started within this time; earlier requests are missing");
+        }
         return new LatencySummary(verdict(kinds, slowMs), wanted.sinceMs(), slowMs, kinds, notes);
     }
 
@@ -93,7 +97,7 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
                     parts.add(part);
                     part.slowest()
                             .forEach(one -> slowest.add(new LatencySummary.Slow(
-                                    (long) one.ageMs(),
+                                    report.timeMs() - (long) one.ageMs(),
                                     broker,
                                     one.client(),
                                     one.topic(),

@@ -68,7 +68,9 @@ class LatencyJoinTest {
         leader.produce("a", TimedBroker.ORDERS, () -> leader.pass(400));
 
         LatencySummary summary = new LatencyJoin(
-                        ALL, Map.of(1, leader.times.report(ALL, leader.now)), Map.of(3, "broker 3 is out of service"))
+                        ALL,
+                        Map.of(1, leader.times.report(ALL, leader.now, 0)),
+                        Map.of(3, "broker 3 is out of service"))
                 .summary();
         assertThat(summary.verdict()).endsWith("; broker 3 is out of service");
         assertThat(summary.notes()).containsExactly("broker 3 is out of service; its requests are missing");
@@ -107,9 +109,9 @@ class LatencyJoinTest {
                         wanted,
                         Map.of(
                                 1,
-                                leader.times.report(wanted, leader.now),
+                                leader.times.report(wanted, leader.now, 0),
                                 3,
-                                follower.times.report(wanted, follower.now)),
+                                follower.times.report(wanted, follower.now, 0)),
                         Map.of())
                 .summary();
     }
