@@ -12,12 +12,14 @@ import io.tidemark.broker.health.lag.GroupLag;
 import io.tidemark.broker.health.lag.LagMetrics;
 import io.tidemark.broker.health.lag.LagSampler;
 import io.tidemark.broker.health.lag.LeaderAnswer;
+import io.tidemark.broker.health.lag.PaceHandler;
 import io.tidemark.broker.health.lag.TransactionNames;
 import io.tidemark.broker.health.lag.UnreadQuery;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.net.relay.Reception;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.model.metadata.OwnResource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -27,6 +29,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class FigureWiring implements Part {
     private final Partitions partitions;
     private final Groups groups;
+    private final PaceHandler paces;
     private final TransactionNames transactions;
     private final LagSampler lag;
     private final ProcessMeter process;
@@ -37,6 +40,9 @@ final class FigureWiring implements Part {
         this.groups = coordinators.groups();
         Relay relay = network.relay("lag", partitions);
         this.transactions = new TransactionNames(coordinators.watch(), relay);
+        Relay ofCommands = network.relay("pace", partitions);
+        this.paces =
+                new PaceHandler(broker.image(), ofCommands, network.server().workers());
         this.lag = new LagSampler(
                 broker.id(),
                 broker.image(),
@@ -52,6 +58,7 @@ final class FigureWiring implements Part {
         Supplier<BrokerReport> report = Suppliers.memoizeWithExpiration(
                 () -> BrokerReport.read(registry.health()::text, partitions, traffic),
                 Duration.ofMillis(BrokerReport.FRESH_MS));
+        registry.resources().register(OwnResource.PACE, paces);
         Reception questions = registry.questions();
         questions.answer(
                 TransactionNames.QUESTION, wanted -> CompletableFuture.completedFuture(transactions.answer(wanted)));

@@ -8,8 +8,11 @@ import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.OwnResource.DeletedTopic;
+import io.tidemark.model.metadata.OwnResource.PartitionPace;
 import io.tidemark.node.OwnAdmin;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +46,15 @@ public record OwnCalls(Cluster cluster) {
                     + "; 'topic deleted' lists those that it keeps for " + Deletion.RETENTION);
         }
         return found;
+    }
+
+    /** Returns the verdicts on a group; nothing if the broker that answers is Kafka, or of version 0.3. */
+    public Optional<List<PartitionPace>> paces(String group) throws IOException {
+        String resource = OwnResource.PACE + "?group=" + URLEncoder.encode(group, StandardCharsets.UTF_8);
+        // The longest group ids leave no room for the prefix in a string of the protocol.
+        return resource.length() > Short.MAX_VALUE
+                ? Optional.of(List.of())
+                : read(resource, PartitionPace[].class).map(List::of);
     }
 
     public BalanceReport balance() throws IOException {

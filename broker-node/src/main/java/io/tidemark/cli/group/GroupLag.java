@@ -5,18 +5,22 @@ import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Group;
 import io.tidemark.cli.common.Logs;
-import io.tidemark.cli.common.Table;
+import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Text;
 import io.tidemark.model.Lag;
+import io.tidemark.model.metadata.OwnResource.PartitionPace;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import picocli.CommandLine.Command;
@@ -25,6 +29,7 @@ import picocli.CommandLine.Parameters;
 /**
  * Runs {@code tidemark group lag}: prints each partition's lag in offsets and in seconds, with causes such as a
  * rebalance or an open transaction. The lag is computed in the client, so the command also works on Kafka.
+ * Only the verdict whether a group is stuck or slow comes from its coordinator, which has watched it over time.
  */
 @Command(
         name = "lag",
@@ -34,8 +39,9 @@ final class GroupLag extends ClientCommand {
     @Parameters(paramLabel = "GROUP", description = "else all groups that read topics")
     private List<String> names = new ArrayList<>();
 
-    private final Table table =
-            new Table("group", "topic", "partition", "committed", "end", "lag", "lagSeconds", "client", "causes");
+    private final LagReport report = new LagReport();
+    /** False once the cluster has failed to give verdicts, so that it is not asked again for each group. */
+    private boolean givesVerdicts = true;
 
     @Override
     protected void run(Cluster cluster) {
@@ -45,7 +51,7 @@ final class GroupLag extends ClientCommand {
                     .filter(group -> Set.of("", "consumer", "streams", "share").contains(group.protocol()))
                     .forEach(listed -> Group.find(cluster, listed.groupId()).ifPresent(group -> add(cluster, group)));
         }
-        print(table);
+        print(report.json(), report.lines());
     }
 
     private void add(Cluster cluster, Group group) {
@@ -53,6 +59,7 @@ final class GroupLag extends ClientCommand {
         Set<String> topicNames = new TreeSet<>(group.topics());
         owners.keySet().forEach(partition -> topicNames.add(partition.topic()));
         List<TopicDescription> topics = cluster.topics(topicNames);
+        Map<TopicPartition, PartitionPace> verdicts = verdicts(cluster, group);
         Logs logs = Logs.of(cluster, topics);
         Map<TopicPartition, Long> next = new HashMap<>(group.offsets());
         next.keySet().retainAll(logs.ends().keySet());
@@ -70,24 +77,51 @@ final class GroupLag extends ClientCommand {
                     Lag.Unread first = unread.getOrDefault(partition, new Lag.Unread(next.get(partition), -1));
                     lag = group.lag(partition, logs.bounds(partition), first, nowMs);
                 }
-                table.row(
+                // The coordinator's sample may be older than the offsets that this command has read.
+                PartitionPace sampled = lag == null ? null : verdicts.get(partition);
+                boolean fits = sampled != null
+                        && sampled.pace() != null
+                        && sampled.pace().fits(group.offsets().get(partition), lag.records());
+                String transaction = sampled != null
+                                && sampled.stableOffset() == logs.stable().get(partition)
+                        ? sampled.transactionalId()
+                        : null;
+                report.add(new LagReport.Row(
                         group.name(),
-                        topic.name(),
-                        state.partition(),
+                        partition,
                         group.offsets().get(partition),
                         end,
                         lag == null ? null : lag.records(),
                         unread.containsKey(partition) ? lag.ageMs() / 1_000 : null,
                         owner == null ? null : owner.clientId(),
+                        fits ? sampled.pace() : null,
+                        transaction,
                         end == null
                                 ? Causes.ofReplicas(state, cluster.liveBrokers(), 1)
-                                : causes(group, partition, owner != null, logs, lag));
+                                : causes(group, partition, owner != null, logs, lag, transaction)));
             }
         }
     }
 
+    /** Returns no verdicts rather than fail: the lag is worth printing without them. */
+    private Map<TopicPartition, PartitionPace> verdicts(Cluster cluster, Group group) {
+        Optional<List<PartitionPace>> rows = Optional.empty();
+        try {
+            if (givesVerdicts) {
+                rows = new OwnCalls(cluster).paces(group.name());
+            }
+        } catch (IOException | KafkaException e) {
+            terminal.note("the cluster does not say which groups are stuck or slow: " + e.getMessage());
+        }
+        givesVerdicts = rows.isPresent();
+        Map<TopicPartition, PartitionPace> verdicts = new HashMap<>();
+        rows.orElse(List.of()).forEach(row -> verdicts.put(new TopicPartition(row.topic(), row.partition()), row));
+        return verdicts;
+    }
+
     /** @param lag null if no offset is committed */
-    private static List<String> causes(Group group, TopicPartition partition, boolean owned, Logs logs, Lag lag) {
+    private static List<String> causes(
+            Group group, TopicPartition partition, boolean owned, Logs logs, Lag lag, String transaction) {
         List<String> causes = new ArrayList<>();
         long start = logs.starts().get(partition);
         long end = logs.ends().get(partition);
@@ -110,7 +144,9 @@ final class GroupLag extends ClientCommand {
             if (!group.offsets().containsKey(partition)) {
                 causes.add("no offset is committed");
             }
-            logs.openTransaction(partition).ifPresent(causes::add);
+            logs.openTransaction(partition)
+                    .ifPresent(words -> causes.add(
+                            transaction == null ? words : words + " (transactional id " + transaction + ")"));
         }
         return causes;
     }

@@ -134,12 +134,11 @@ record GroupApi(Sources sources) {
             user.needTopic(AclOperation.DESCRIBE, topic);
         }
         Survey.Result<LagSampler.Sample> samples = sources.lag().take();
-        return new Listing(
-                Rows.matching(
-                        request,
-                        rows(user, samples, topic).stream().sorted(Comparator.comparing(Row::progress, WORST_FIRST)),
-                        Row::name),
-                whyMissing(user, samples));
+        List<Row> rows = new ArrayList<>(rows(user, samples, topic));
+        if ("progress".equals(request.text("sort", null))) {
+            rows.sort(Comparator.comparing(Row::progress, WORST_FIRST));
+        }
+        return new Listing(Rows.matching(request, rows.stream(), Row::name), whyMissing(user, samples));
     }
 
     /** Returns the reasons why the samples may lack groups. */
@@ -254,12 +253,15 @@ record GroupApi(Sources sources) {
         clients.forEach((owned, client) ->
                 rows.add(new Partition(owned.topic(), owned.partition(), client, null, null, null, null, null)));
         Comparator<Partition> byName = Comparator.comparing(Partition::topic).thenComparingInt(Partition::partition);
+        Comparator<Partition> byLag =
+                Comparator.comparing(Partition::lag, FURTHEST_FIRST).thenComparing(byName);
         rows.sort(
-                request.oneOf("sort", "lag", "name").equals("lag")
-                        ? Comparator.comparing(Partition::progress, WORST_FIRST)
-                                .thenComparing(Partition::lag, FURTHEST_FIRST)
-                                .thenComparing(byName)
-                        : byName);
+                switch (request.oneOf("sort", "lag", "name", "progress")) {
+                    case "lag" -> byLag;
+                    case "name" -> byName;
+                    default ->
+                        Comparator.comparing(Partition::progress, WORST_FIRST).thenComparing(byLag);
+                });
         return new Detail(
                 row(user, group, user::topic),
                 Groups.coordinatorIn(user.image(), group.id()),

@@ -1,5 +1,6 @@
 package io.tidemark.model.metadata;
 
+import io.tidemark.model.Pace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -30,6 +31,9 @@ public final class OwnResource {
     public static final String KEEP = "keep";
     /** Takes a topic, or nothing for all. */
     public static final String UNPIN = "unpin";
+
+    /** With the parameter {@code group}, describes as a list of {@link PartitionPace}. */
+    public static final String PACE = "~pace";
 
     /**
      * These are keys of a broker's own resource, so that they reach that broker. Each takes the path of a data
@@ -94,6 +98,14 @@ public final class OwnResource {
             return lines;
         }
     }
+
+    /**
+     * The last verdict of a group's coordinator on one partition.
+     *
+     * @param pace null if unknown
+     * @param transactionalId of the transaction that was open at {@code stableOffset}; null if none can be named
+     */
+    public record PartitionPace(String topic, int partition, Pace pace, String transactionalId, long stableOffset) {}
 
     private OwnResource() {}
 }

@@ -34,7 +34,7 @@ record HeldClient(Holder holder, Limit limit, int ms) {
     private String warning() {
         return "the quota " + limit.name() + " held " + (limit.entity().hasDefault() ? holder.words() : "it") + " for "
                 + Math.round(ms / 1e3)
-                + " s of the last minute; raise the quota with `tidemark kafka configs --alter`, or "
+                + " s of the last minute; raise the quota with 'tidemark kafka configs --alter', or "
                 + limit.kind().remedy();
     }
 }

@@ -2,8 +2,10 @@ package io.tidemark.broker.net.relay;
 
 import com.google.common.base.Suppliers;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -54,5 +56,12 @@ public final class Reply<T> {
             Thread.currentThread().interrupt();
             throw new IOException("this broker is stopping", e);
         }
+    }
+
+    /** Like {@link #await}, but holds no thread. The result is empty if the broker does not answer in time. */
+    public CompletableFuture<Optional<T>> within(long patienceMs, Executor decoder) {
+        return outcome.copy()
+                .orTimeout(patienceMs - ageMs(), TimeUnit.MILLISECONDS)
+                .handleAsync((answer, failure) -> Optional.ofNullable(answer).map(Supplier::get), decoder);
     }
 }

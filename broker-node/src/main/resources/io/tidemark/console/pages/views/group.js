@@ -88,7 +88,7 @@ const PARTITIONS = [
   ["Partition", partitionLink, "name", "name"],
   ["Lag in time", lagTime, "number", "lag"],
   ["Lag in records", lagRecords, "number"],
-  ["Trend", trend],
+  ["Trend", trend, null, "progress"],
   ["Committed", committed, "number"],
   ["End", (row) => number(row.end), "number"],
   ["Member", (row) => row.client ?? UNKNOWN, "long"],
@@ -104,7 +104,7 @@ const MEMBERS = [
 
 const REMEDIES = {
   STUCK: "Look at the consumer's log, and at the record at that offset.",
-  HELD: "Consumers with read_committed go on when the producer ends its transaction, or that times out.",
+  HELD: "Consumers with read_committed go on when that transaction ends or times out.",
   STOPPED: "The group has no members; start a consumer.",
   SLOW: "Add consumers, or make them faster.",
 };
@@ -115,7 +115,7 @@ function Verdict({ progress }) {
 }
 
 export function Group({ name }) {
-  const result = useApi(["groups", name], paging());
+  const result = useApi(["groups", name], { ...paging(), sort: paging().sort ?? "progress" });
   return [
     h(
       Title,
@@ -139,7 +139,7 @@ export function Group({ name }) {
         h(Table, {
           page: partitions,
           columns: PARTITIONS,
-          sorted: "lag",
+          sorted: "progress",
           empty: h(Empty, { title: "The group has no offsets" }),
         }),
       ),

@@ -78,7 +78,7 @@ export function GroupTable({ topic }) {
     { title: topic ? "No group reads this topic" : "No groups" },
     "A group appears here once it has committed an offset.",
   );
-  return loaded(useApi(["groups"], { ...paging(), topic }), ({ groups, problems }) => [
+  return loaded(useApi(["groups"], { ...paging(), sort: "progress", topic }), ({ groups, problems }) => [
     problems.length > 0 && h(Notice, null, `Groups may be missing: ${problems.join("; ")}`),
     h(Table, { page: groups, columns: COLUMNS, empty }),
   ]);
