@@ -7,6 +7,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -68,23 +70,34 @@ public final class SavedText {
      * a folder named {@code ~} stays, because earlier releases have stored data there.
      */
     public static Map<String, String> withHome(Map<String, String> values) {
+        return withHome(values, System.getenv().getOrDefault("HOME", System.getProperty("user.home")));
+    }
+
+    static Map<String, String> withHome(Map<String, String> values, String home) {
         Map<String, String> expanded = new TreeMap<>(values);
         expanded.replaceAll((key, value) -> {
             if (key.endsWith(".dirs") || key.equals("log.dir")) {
-                return value.contains("~/")
-                        ? DiskConfig.ENTRIES
-                                .splitToStream(value)
-                                .map(SavedText::withHome)
-                                .collect(Collectors.joining(","))
-                        : value;
+                return value.contains("~/") ? listWithHome(value, home) : value;
             }
-            return isPath(key) ? withHome(value) : value;
+            return isPath(key) ? withHome(value, home) : value;
         });
         return expanded;
     }
 
-    private static String withHome(String path) {
-        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+    /** If the start of a list exists in both places, the home directory wins, because version 0.3 stored data there. */
+    private static String listWithHome(String list, String home) {
+        List<String> paths = new ArrayList<>(DiskConfig.ENTRIES.splitToList(list));
+        if (list.startsWith("~/") && list.contains(",")) {
+            String atHome = home + paths.get(0).substring(1);
+            if (new File(atHome).exists()) {
+                paths.set(0, atHome);
+            }
+        }
+        paths.replaceAll(path -> withHome(path, home));
+        return String.join(",", paths);
+    }
+
+    private static String withHome(String path, String home) {
         return path.startsWith("~/") && !new File(path).exists() ? home + path.substring(1) : path;
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -49,6 +50,33 @@ class DataPathsTest {
         } finally {
             Files.delete(old);
             Files.delete(old.getParent());
+        }
+    }
+
+    /** Version 0.3 expanded only the start of a value, and only if the whole value was no existing path. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            log.dirs          | ~/both     | ~/both
+            log.dirs          | ~/both,/b  | HOME/both,/b
+            log.dirs          | ~/both ,/b | HOME/both,/b
+            log.dirs          | ~/both,    | HOME/both
+            log.dirs          | ,~/both    | ~/both
+            log.dirs          | /b,~/both  | /b,~/both
+            log.dir           | ~/both,/b  | HOME/both,/b
+            cordoned.log.dirs | ~/both,/b  | HOME/both,/b
+            metadata.log.dir  | ~/both     | ~/both
+            """)
+    void pathThatExistsInBothPlacesKeepsItsReleasedMeaning(
+            String key, String value, String expected, @TempDir Path home) throws IOException {
+        Path literal = Path.of("~/both");
+        Files.createDirectories(literal);
+        try {
+            Files.createDirectory(home.resolve("both"));
+            assertThat(SavedText.withHome(Map.of(key, value), home.toString()))
+                    .containsEntry(key, expected.replace("HOME", home.toString()));
+        } finally {
+            Files.delete(literal);
+            Files.delete(literal.getParent());
         }
     }
 }
