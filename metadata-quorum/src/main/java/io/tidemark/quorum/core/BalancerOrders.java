@@ -71,6 +71,9 @@ final class BalancerOrders {
         List<PartitionChanged> all = new ArrayList<>();
         for (TopicState topic : named == null ? image.topics().values() : List.of(named)) {
             for (PartitionState state : topic.partitions()) {
+                if (EntryBound.USUAL.exceededBy(all)) {
+                    return Decision.firstPart(EntryBound.USUAL.first(all), cause);
+                }
                 if (state.placing().pinned()) {
                     new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
                             .placing(new Placing(false, state.placing().move()))

@@ -10,7 +10,6 @@ import io.tidemark.model.metadata.QuorumCommand.BalanceLeaders.Balance;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -58,10 +57,7 @@ public final class LeaderBalance {
     private static List<PartitionChanged> changes(ClusterImage image, OutOfService outOfService, Balance kind) {
         List<PartitionChanged> changes = new ArrayList<>();
         if (kind == Balance.UNCLEAN) {
-            List<PartitionId> leaderless = new ArrayList<>();
-            image.leaderless().forEach(leaderless::add);
-            Collections.sort(leaderless);
-            for (PartitionId id : leaderless) {
+            for (PartitionId id : PartitionMoves.inOrder(List.of(image.leaderless()))) {
                 LeaderElection.Mode mode = RecoveryStrategy.of(image, id);
                 if (mode != LeaderElection.Mode.ONLINE) {
                     elect(image, outOfService, image.partition(id), mode, changes);

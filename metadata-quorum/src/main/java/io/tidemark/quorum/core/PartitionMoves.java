@@ -201,7 +201,7 @@ final class PartitionMoves {
     }
 
     /** Returns the union of the sets, sorted. Sorts only the topics, which are far fewer than their partitions. */
-    private static List<PartitionId> inOrder(List<Set<PartitionId>> sets) {
+    static List<PartitionId> inOrder(List<Set<PartitionId>> sets) {
         Map<TopicId, BitSet> byTopic = new HashMap<>();
         for (Set<PartitionId> set : sets) {
             for (PartitionId id : set) {

@@ -51,6 +51,9 @@ final class ReplicaFailures {
         List<Row> rows = new ArrayList<>();
         List<String> reasons = new ArrayList<>();
         for (FailedReplica replica : command.replicas()) {
+            if (most.exceededBy(changes)) {
+                break;
+            }
             PartitionState state = image.partition(replica.id());
             if (state == null) {
                 rows.add(Row.DONE);
@@ -67,6 +70,9 @@ final class ReplicaFailures {
             }
         }
         for (PartitionId id : inServiceAgain(context.outOfService(), after, broker)) {
+            if (most.exceededBy(changes)) {
+                break;
+            }
             PartitionState state = image.partition(id);
             if (state != null && !state.hasLeader()) {
                 change(image, after, state).build().ifPresent(changes::add);

@@ -168,6 +168,10 @@ class OutOfServiceTest {
             Decision decision = ReplicaFailures.decide(c.image, command, c.context(), new EntryBound(20, 1 << 20));
             c.outOfService = c.outOfService.reported(c.image, command, new MonoTime(0));
             c.fold(new MetadataEntry(c.image.tip(), 0, decision.cause(), decision.records(), decision.reply()));
+            assertThat(decision.cause().reason())
+                    .as("the cause names at most one change beyond its entry")
+                    .doesNotContain("many-" + (20 * entries + 21) + " ")
+                    .doesNotContainPattern("\\d\\d more");
             reply = decision.reply();
             entries++;
         } while (reply instanceof QuorumReply.Refused refused && refused.error() == ErrorCode.UNFINISHED);
