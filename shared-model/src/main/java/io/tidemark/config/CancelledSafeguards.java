@@ -27,8 +27,8 @@ public final class CancelledSafeguards {
     private static final List<String> ADDRESSES =
             List.of(ConsoleConfig.HOST, ConsoleConfig.PORT, "health.host", "health.port");
 
-    /** The name of a listener, and the protocol or the address that follows it in a list. */
-    private static final Pattern ENTRY = Pattern.compile("([^,:\\s]+)\\s*:([^,]*)");
+    /** The name of a listener, and the address that follows it in a list. */
+    private static final Pattern LISTENER = Pattern.compile("([^,:\\s]+)\\s*:[^,]*");
 
     private CancelledSafeguards() {}
 
@@ -86,16 +86,18 @@ public final class CancelledSafeguards {
 
     /** A listener that the map lacks is named after its protocol. */
     private static String protocolsOf(String listeners, Map<String, String> protocols) {
-        return ENTRY.matcher(listeners)
+        return LISTENER.matcher(listeners)
                 .results()
                 .map(entry -> protocols.getOrDefault(entry.group(1), entry.group(1)))
                 .collect(Collectors.joining(","));
     }
 
+    /** Skips malformed entries, because the others of their line still ask for protection. */
     private static Map<String, String> protocols(String map) {
-        return ENTRY.matcher(map)
-                .results()
+        return DiskConfig.ENTRIES
+                .splitToStream(map)
+                .flatMap(entry -> Listeners.protocolEntry(entry).stream())
                 .collect(Collectors.toMap(
-                        entry -> entry.group(1), entry -> entry.group(2), (first, second) -> second, HashMap::new));
+                        Map.Entry::getKey, Map.Entry::getValue, (first, second) -> second, HashMap::new));
     }
 }

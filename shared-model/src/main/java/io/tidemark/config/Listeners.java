@@ -161,17 +161,21 @@ public record Listeners(List<Listener> bound, List<Listener> advertised, String 
     private static Map<String, SecurityProtocol> parseProtocols(String text) {
         Map<String, SecurityProtocol> protocols = new LinkedHashMap<>();
         for (String part : text.split(",", -1)) {
-            String[] pair = part.strip().split(":", -1);
-            if (pair.length != 2) {
-                throw new IllegalArgumentException("expected NAME:PROTOCOL, separated by commas");
-            }
-            String name = pair[0].strip().toUpperCase(Locale.ROOT);
-            SecurityProtocol protocol = SecurityProtocol.parse(pair[1].strip());
+            Map.Entry<String, String> entry = protocolEntry(part)
+                    .orElseThrow(() -> new IllegalArgumentException("expected NAME:PROTOCOL, separated by commas"));
+            String name = entry.getKey().toUpperCase(Locale.ROOT);
+            SecurityProtocol protocol = SecurityProtocol.parse(entry.getValue());
             if (protocols.computeIfAbsent(name, any -> protocol) != protocol) {
                 throw new IllegalArgumentException("the listener " + name + " has two protocols; remove one");
             }
         }
         return protocols;
+    }
+
+    /** Splits one entry of the protocol map into the listener's name and its protocol; empty if it is malformed. */
+    static Optional<Map.Entry<String, String>> protocolEntry(String text) {
+        String[] pair = text.split(":", -1);
+        return pair.length == 2 ? Optional.of(Map.entry(pair[0].strip(), pair[1].strip())) : Optional.empty();
     }
 
     private static Set<String> parseNames(String text) {

@@ -214,13 +214,22 @@ class IgnoredSecurityTest {
                 .anyMatch(problem -> problem.startsWith(line.substring(0, line.indexOf('='))));
     }
 
-    @Test
-    void laterLineMayGiveTheControllersCertificatesInPlaceOfSasl() throws IOException {
-        String map = Safeguards.PROTOCOLS + "=OUTER:SASL_SSL,CONTROLLER:";
+    @ParameterizedTest
+    @ValueSource(strings = {"CONTROLLER:", " controller : "})
+    void laterLineMayGiveTheControllersCertificatesInPlaceOfSasl(String name) throws IOException {
+        String map = Safeguards.PROTOCOLS + "=OUTER:SASL_SSL," + name;
 
         assertThat(CancelledSafeguards.in(file("SASL_SSL", map + "SASL_SSL & " + map + "SSL")))
                 .isEmpty();
         assertThat(CancelledSafeguards.in(file("SASL_SSL", map + "SASL_SSL & " + map + "PLAINTEXT")))
+                .hasSize(1);
+    }
+
+    @Test
+    void malformedEntryHidesNoRequestOfItsLine() throws IOException {
+        String map = Safeguards.PROTOCOLS + "=OUTER:";
+
+        assertThat(CancelledSafeguards.in(file("SSL", map + "SASL_SSL,oops, & " + map + "SSL")))
                 .hasSize(1);
     }
 }
