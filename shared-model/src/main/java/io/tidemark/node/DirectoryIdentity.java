@@ -38,7 +38,7 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
      */
     public static Optional<DirectoryIdentity> read(Path directory) {
         Path file = directory.resolve(FILE);
-        if (!Files.exists(file)) {
+        if (isMissing(file)) {
             return Optional.empty();
         }
         Properties properties = new Properties();
@@ -50,6 +50,16 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
             throw new DirectoryException(file + " cannot be read: " + e.getMessage(), e);
         }
         return Optional.of(parse(file, properties));
+    }
+
+    /** True if a data directory is known to lack this file. Throws DirectoryException if its disk cannot tell. */
+    static boolean isMissing(Path file) {
+        try {
+            // A file in place of the directory also fails the lookup, but is no fault of the disk.
+            return Files.isRegularFile(file.toAbsolutePath().getParent()) || !FileLookup.exists(file);
+        } catch (IOException e) {
+            throw new DirectoryException(file + " cannot be read: " + NodeDirectory.reason(e), e);
+        }
     }
 
     /** Writes and syncs the file. After a crash it is either complete or missing (R9.22). */

@@ -36,7 +36,7 @@ public final class FirstUsers {
     /** Returns no users if there is no file. Throws DirectoryException if the file is damaged. */
     public static List<UserScramCredentialSet> read(Path directory) {
         Path file = directory.resolve(FILE);
-        if (!Files.exists(file)) {
+        if (DirectoryIdentity.isMissing(file)) {
             return List.of();
         }
         try {

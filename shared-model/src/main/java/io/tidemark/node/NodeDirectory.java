@@ -255,7 +255,7 @@ public final class NodeDirectory implements AutoCloseable {
      * Returns the class and the message, since the message of a file system exception is often only the name of the
      * file.
      */
-    private static String reason(IOException e) {
+    static String reason(IOException e) {
         return e.getClass().getSimpleName() + ": " + e.getMessage();
     }
 }

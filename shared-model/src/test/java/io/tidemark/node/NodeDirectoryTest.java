@@ -196,4 +196,15 @@ class NodeDirectoryTest {
             }
         }
     }
+
+    /** A link to itself stands for the I/O error. */
+    @Test
+    void fileThatCannotBeLookedUpIsNotTakenForMissing(@TempDir Path disk) throws IOException {
+        for (String name : List.of(DirectoryIdentity.FILE, FirstUsers.FILE)) {
+            Files.createSymbolicLink(disk.resolve(name), disk.resolve(name));
+        }
+
+        assertThatThrownBy(() -> DirectoryIdentity.read(disk)).hasMessageContaining("cannot be read");
+        assertThatThrownBy(() -> FirstUsers.read(disk)).hasMessageContaining("cannot be read");
+    }
 }
