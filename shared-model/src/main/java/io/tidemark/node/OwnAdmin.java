@@ -35,7 +35,11 @@ public record OwnAdmin(Admin admin) {
     }
 
     public KafkaFuture<Void> setForBroker(int broker, String key, Object value) {
-        return set(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)), key, value);
+        return editForBroker(broker, AlterConfigOp.OpType.SET, key, value);
+    }
+
+    public KafkaFuture<Void> editForBroker(int broker, AlterConfigOp.OpType operation, String key, Object value) {
+        return edit(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)), operation, key, value);
     }
 
     public KafkaFuture<Void> setForCluster(String key, Object value) {
@@ -54,9 +58,12 @@ public record OwnAdmin(Admin admin) {
     }
 
     private KafkaFuture<Void> set(ConfigResource resource, String key, Object value) {
+        return edit(resource, AlterConfigOp.OpType.SET, key, value);
+    }
+
+    private KafkaFuture<Void> edit(ConfigResource resource, AlterConfigOp.OpType operation, String key, Object value) {
         return admin.incrementalAlterConfigs(Map.of(
-                        resource,
-                        List.of(new AlterConfigOp(new ConfigEntry(key, value.toString()), AlterConfigOp.OpType.SET))))
+                        resource, List.of(new AlterConfigOp(new ConfigEntry(key, value.toString()), operation))))
                 .all();
     }
 }

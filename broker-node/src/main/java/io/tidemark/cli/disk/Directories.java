@@ -18,6 +18,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -81,8 +83,12 @@ record Directories(Cluster cluster, int broker) {
     }
 
     void order(String verb, String value) {
+        edit(OpType.SET, verb, value);
+    }
+
+    private void edit(OpType operation, String key, String value) {
         try {
-            cluster.await(new OwnAdmin(cluster.admin).setForBroker(broker, verb, value));
+            cluster.await(new OwnAdmin(cluster.admin).editForBroker(broker, operation, key, value));
         } catch (TimeoutException e) {
             throw new Failure("broker " + broker + " has not finished yet, and may go on; 'disk list " + broker
                     + "' and its log show the outcome");
@@ -91,16 +97,41 @@ record Directories(Cluster cluster, int broker) {
 
     /**
      * Closes a directory to new replicas, or opens it. Other directories stay cordoned, also if the broker's file or a
-     * wildcard has cordoned them. Returns false if nothing had to change.
+     * wildcard has cordoned them. The list is edited, not replaced, so that the change of a simultaneous command stays.
+     * Returns false if nothing had to change.
      */
     boolean cordon(String path, boolean wanted) {
-        Set<String> cordoned = new TreeSet<>(
-                Maps.filterValues(all(), LogDirDescription::isCordoned).keySet());
+        Set<String> cordoned = cordoned();
         boolean changed = wanted ? cordoned.add(path) : cordoned.remove(path);
-        if (changed) {
-            order(DiskConfig.CORDONED, String.join(",", cordoned));
+        if (!changed) {
+            return false;
         }
-        return changed;
+        if (hasDynamicCordons()) {
+            edit(wanted ? OpType.APPEND : OpType.SUBTRACT, DiskConfig.CORDONED, path);
+        } else {
+            // The first dynamic value overrides the broker's file, and so must repeat its cordons.
+            edit(OpType.APPEND, DiskConfig.CORDONED, String.join(",", cordoned));
+        }
+        if (!wanted) {
+            Set<String> left = cordoned();
+            // SUBTRACT matches neither a wildcard nor another spelling of the path.
+            if (left.remove(path)) {
+                edit(OpType.SET, DiskConfig.CORDONED, String.join(",", left));
+            }
+        }
+        return true;
+    }
+
+    private Set<String> cordoned() {
+        return new TreeSet<>(
+                Maps.filterValues(all(), LogDirDescription::isCordoned).keySet());
+    }
+
+    private boolean hasDynamicCordons() {
+        return cluster.ifAllowed(cluster.config(ConfigResource.Type.BROKER, Integer.toString(broker)))
+                .map(config -> config.get(DiskConfig.CORDONED))
+                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG)
+                .isPresent();
     }
 
     /** Says what is at stake if a disk is given up. Clients cannot tell which offline disk has a replica. */

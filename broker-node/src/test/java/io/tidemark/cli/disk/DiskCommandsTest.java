@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.broker.app.GroupClients;
 import io.tidemark.cli.CliMain;
 import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Terminal;
+import io.tidemark.config.DiskConfig;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.OwnAdmin;
 import io.tidemark.quorum.ratis.QuorumHarness;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -172,5 +176,30 @@ class DiskCommandsTest {
         run(0, "topic delete orders --yes");
         await().until(() -> run(0, "topic deleted").contains("orders"));
         assertThat(run(0, "topic restore orders --json")).contains("\"lostPartitions\":[]");
+    }
+
+    @Test
+    void commandsAtTheSameTimeKeepEachOthersChanges() throws IOException {
+        runTogether("disk drain 1 a", "disk drain 1 b");
+        assertThat(column("cordoned")).containsExactly("true", "true", "false");
+        runTogether("disk uncordon 1 a", "disk uncordon 1 b");
+        assertThat(column("cordoned")).containsOnly("false");
+    }
+
+    private void runTogether(String one, String other) {
+        CompletableFuture<String> first = CompletableFuture.supplyAsync(() -> run(0, one));
+        run(0, other);
+        first.join();
+    }
+
+    @Test
+    void uncordonLiftsAStarOrAnotherSpellingForOneDisk() throws Exception {
+        try (Admin admin = GroupClients.admin(cluster)) {
+            for (String value : List.of("*", root + "/a/," + root + "/./b," + root + "/c")) {
+                new OwnAdmin(admin).setForBroker(1, DiskConfig.CORDONED, value).get();
+                run(0, "disk uncordon 1 a");
+                assertThat(column("cordoned")).containsExactly("false", "true", "true");
+            }
+        }
     }
 }
