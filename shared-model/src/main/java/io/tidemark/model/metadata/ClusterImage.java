@@ -35,10 +35,8 @@ public final class ClusterImage {
             PersistentHashMap.empty(),
             PersistentHashMap.empty(),
             PersistentHashMap.empty(),
-            PersistentHashMap.empty(),
+            PartitionIndex.EMPTY,
             BrokerShares.EMPTY,
-            PersistentHashSet.empty(),
-            PersistentHashSet.empty(),
             AccessState.EMPTY,
             PersistentHashMap.empty(),
             UndoState.EMPTY,
@@ -59,15 +57,9 @@ public final class ClusterImage {
     private final ImMap<TopicId, TopicState> topics;
     private final ImMap<String, TopicId> topicIds;
     private final ImMap<ConfigResource, ImMap<String, String>> configs;
-    /**
-     * Partitions by the brokers that have a replica of them, so that fencing a broker only costs time for its own
-     * partitions.
-     */
-    private final ImMap<Integer, ImSet<PartitionId>> byBroker;
+    private final PartitionIndex partitionIndex;
 
     private final BrokerShares shares;
-    private final ImSet<PartitionId> leaderless;
-    private final ImSet<PartitionId> reassigning;
     private final AccessState access;
     /** These are neither in {@link #topics} nor in {@link #topicIds}. */
     private final ImMap<TopicId, TopicState> hidden;
@@ -90,10 +82,8 @@ public final class ClusterImage {
             ImMap<TopicId, TopicState> topics,
             ImMap<String, TopicId> topicIds,
             ImMap<ConfigResource, ImMap<String, String>> configs,
-            ImMap<Integer, ImSet<PartitionId>> byBroker,
+            PartitionIndex partitionIndex,
             BrokerShares shares,
-            ImSet<PartitionId> leaderless,
-            ImSet<PartitionId> reassigning,
             AccessState access,
             ImMap<TopicId, TopicState> hidden,
             UndoState undo,
@@ -111,10 +101,8 @@ public final class ClusterImage {
         this.topics = topics;
         this.topicIds = topicIds;
         this.configs = configs;
-        this.byBroker = byBroker;
+        this.partitionIndex = partitionIndex;
         this.shares = shares;
-        this.leaderless = leaderless;
-        this.reassigning = reassigning;
         this.access = access;
         this.hidden = hidden;
         this.undo = undo;
@@ -151,10 +139,8 @@ public final class ClusterImage {
                 EMPTY.topics,
                 EMPTY.topicIds,
                 EMPTY.configs,
-                EMPTY.byBroker,
+                EMPTY.partitionIndex,
                 EMPTY.shares,
-                EMPTY.leaderless,
-                EMPTY.reassigning,
                 EMPTY.access,
                 EMPTY.hidden,
                 EMPTY.undo,
@@ -340,8 +326,7 @@ public final class ClusterImage {
 
     /** Partitions with a replica on that broker. */
     public Set<PartitionId> partitionsOf(int brokerId) {
-        ImSet<PartitionId> partitions = byBroker.get(brokerId);
-        return partitions == null ? PersistentHashSet.empty() : partitions;
+        return partitionIndex.of(brokerId);
     }
 
     public BrokerShares shares() {
@@ -350,12 +335,12 @@ public final class ClusterImage {
 
     /** Partitions without a leader. */
     public Set<PartitionId> leaderless() {
-        return leaderless;
+        return partitionIndex.leaderless();
     }
 
     /** Partitions with a reassignment in progress (R7.60). */
     public Set<PartitionId> reassigning() {
-        return reassigning;
+        return partitionIndex.reassigning();
     }
 
     /** The ACLs, SCRAM credentials and client quotas; the same instance until one of them changes. */
@@ -387,16 +372,8 @@ public final class ClusterImage {
         return configs;
     }
 
-    ImMap<Integer, ImSet<PartitionId>> byBrokerMap() {
-        return byBroker;
-    }
-
-    ImSet<PartitionId> leaderlessSet() {
-        return leaderless;
-    }
-
-    ImSet<PartitionId> reassigningSet() {
-        return reassigning;
+    PartitionIndex partitionIndex() {
+        return partitionIndex;
     }
 
     long valueDigest() {

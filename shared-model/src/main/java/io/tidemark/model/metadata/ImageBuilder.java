@@ -9,7 +9,6 @@ import java.util.Map;
 import org.organicdesign.fp.collections.ImMap;
 import org.organicdesign.fp.collections.ImSet;
 import org.organicdesign.fp.collections.PersistentHashMap;
-import org.organicdesign.fp.collections.PersistentHashSet;
 
 /** Folds records into the next {@link ClusterImage}. Used for one entry, or to read one snapshot. */
 public final class ImageBuilder {
@@ -24,10 +23,8 @@ public final class ImageBuilder {
     private ImMap<TopicId, TopicState> topics;
     private ImMap<String, TopicId> topicIds;
     private ImMap<ConfigResource, ImMap<String, String>> configs;
-    private ImMap<Integer, ImSet<PartitionId>> byBroker;
+    private PartitionIndex partitionIndex;
     private BrokerShares shares;
-    private ImSet<PartitionId> leaderless;
-    private ImSet<PartitionId> reassigning;
     private AccessState access;
     private ImMap<TopicId, TopicState> hidden;
     private UndoState undo;
@@ -47,10 +44,8 @@ public final class ImageBuilder {
         this.topics = image.topicMap();
         this.topicIds = image.topicIdMap();
         this.configs = image.configMap();
-        this.byBroker = image.byBrokerMap();
+        this.partitionIndex = image.partitionIndex();
         this.shares = image.shares();
-        this.leaderless = image.leaderlessSet();
-        this.reassigning = image.reassigningSet();
         this.access = image.access();
         this.hidden = image.hiddenMap();
         this.undo = image.undo();
@@ -78,10 +73,8 @@ public final class ImageBuilder {
                 topics,
                 topicIds,
                 configs,
-                byBroker,
+                partitionIndex,
                 shares,
-                leaderless,
-                reassigning,
                 access,
                 hidden,
                 undo,
@@ -305,8 +298,7 @@ public final class ImageBuilder {
         Check.that(topic != null, "unknown topic %s", id);
         for (PartitionState partition : topic.partitions()) {
             valueDigest -= StateDigest.of(partition);
-            leaderless = leaderless.without(partition.id());
-            reassigning = reassigning.without(partition.id());
+            partitionIndex = partitionIndex.withoutStatus(partition.id());
             partition.replicas().forEach(broker -> unindex(broker, partition.id()));
         }
         leave(topic);
@@ -351,10 +343,9 @@ public final class ImageBuilder {
                         .filter(broker -> !after.replicas().contains(broker))
                         .forEach(broker -> unindex(broker, after.id()));
             }
-            after.replicas().forEach(broker -> index(broker, after.id()));
+            after.replicas().forEach(broker -> partitionIndex = partitionIndex.withReplica(broker, after.id()));
         }
-        leaderless = after.hasLeader() ? leaderless.without(after.id()) : leaderless.put(after.id());
-        reassigning = after.reassigning() ? reassigning.put(after.id()) : reassigning.without(after.id());
+        partitionIndex = partitionIndex.withStatus(after);
     }
 
     private static void check(PartitionState state) {
@@ -390,18 +381,9 @@ public final class ImageBuilder {
                 state);
     }
 
-    private void index(int broker, PartitionId id) {
-        ImSet<PartitionId> partitions = byBroker.get(broker);
-        ImSet<PartitionId> base = partitions == null ? PersistentHashSet.empty() : partitions;
-        byBroker = byBroker.assoc(broker, base.put(id));
-    }
-
     private void unindex(int broker, PartitionId id) {
         disks = disks.with(broker, id, null);
-        ImSet<PartitionId> partitions = byBroker.get(broker);
-        if (partitions != null) {
-            byBroker = byBroker.assoc(broker, partitions.without(id));
-        }
+        partitionIndex = partitionIndex.withoutReplica(broker, id);
     }
 
     private void setConfig(ConfigResource resource, String key, String value) {
