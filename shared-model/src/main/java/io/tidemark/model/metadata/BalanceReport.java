@@ -1,6 +1,7 @@
 package io.tidemark.model.metadata;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The balancer's report for operators: the brokers' loads, its moves, and the obstacles to further ones. The active
@@ -10,6 +11,7 @@ import java.util.List;
  * @param moves those under way, and the next ones
  * @param bytesLeft an estimate that includes the moves beyond that list; {@code secondsLeft} likewise
  * @param pinned the number of partitions that clients have placed
+ * @param obstacles each is the text of an {@link Obstacle}
  */
 public record BalanceReport(
         String mode,
@@ -19,6 +21,9 @@ public record BalanceReport(
         long secondsLeft,
         int pinned,
         List<String> obstacles) {
+    /** Stands before the former name of a deleted topic. */
+    public static final String DELETED = "deleted ";
+
     /** @param diskPercent -1 if unknown */
     public record Broker(
             int id,
@@ -32,5 +37,23 @@ public record BalanceReport(
             long writeRate,
             long servedRate) {}
 
+    /** @param topic its name, after {@link #DELETED} if it is deleted */
     public record Move(String topic, int partition, int from, int to, String why, long bytesLeft, boolean running) {}
+
+    /** Returns the report without the names of the topics that a client may not describe. */
+    public BalanceReport visibleTo(Predicate<String> mayDescribe) {
+        Predicate<String> sees = topic -> topic.isEmpty()
+                || mayDescribe.test(topic.startsWith(DELETED) ? topic.substring(DELETED.length()) : topic);
+        return new BalanceReport(
+                mode,
+                brokers,
+                moves.stream().filter(move -> sees.test(move.topic())).toList(),
+                bytesLeft,
+                secondsLeft,
+                pinned,
+                obstacles.stream()
+                        .map(Obstacle::parse)
+                        .map(one -> sees.test(one.topic()) ? one.text() : one.textWithoutTopic())
+                        .toList());
+    }
 }

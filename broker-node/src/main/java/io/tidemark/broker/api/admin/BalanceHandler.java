@@ -12,9 +12,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -24,9 +22,6 @@ import org.apache.kafka.common.resource.ResourceType;
  * It fetches the balancer's report from the active controller, and takes the orders to retire a broker or unpin topics.
  */
 public record BalanceHandler(Supplier<ClusterImage> image, QuorumMembership controllers) implements OwnHandler {
-    /** An obstacle that names a partition begins with it. */
-    private static final Pattern PARTITION = Pattern.compile("^(?:deleted )?([\\w.-]+)-\\d+(?= )");
-
     @Override
     public CompletionStage<BalanceReport> describe(Rights rights, Map<String, String> parameters) {
         requireLevel();
@@ -35,26 +30,8 @@ public record BalanceHandler(Supplier<ClusterImage> image, QuorumMembership cont
                 throw Errors.REQUEST_TIMED_OUT.exception(
                         "the balancer runs on the active controller, and none answers; check the controllers");
             }
-            return visible(report, rights);
+            return report.visibleTo(topic -> rights.has(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
         });
-    }
-
-    /** Leaves out the names of the topics that the client may not describe. */
-    private static BalanceReport visible(BalanceReport report, Rights rights) {
-        Predicate<String> sees =
-                topic -> rights.has(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.substring(topic.indexOf(' ') + 1));
-        return new BalanceReport(
-                report.mode(),
-                report.brokers(),
-                report.moves().stream().filter(move -> sees.test(move.topic())).toList(),
-                report.bytesLeft(),
-                report.secondsLeft(),
-                report.pinned(),
-                report.obstacles().stream()
-                        .map(words -> PARTITION
-                                .matcher(words)
-                                .replaceFirst(found -> sees.test(found.group(1)) ? found.group() : "a partition"))
-                        .toList());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tidemark.quorum.core.balance;
 
 import io.tidemark.model.metadata.DiskFill;
 import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.Obstacle;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -33,9 +34,9 @@ final class Evacuation {
 
     private final Layout layout;
     private final Timers timers;
-    private final Consumer<String> obstacles;
+    private final Consumer<Obstacle> obstacles;
 
-    Evacuation(Layout layout, Timers timers, Consumer<String> obstacles) {
+    Evacuation(Layout layout, Timers timers, Consumer<Obstacle> obstacles) {
         this.layout = layout;
         this.timers = timers;
         this.obstacles = obstacles;
@@ -73,7 +74,7 @@ final class Evacuation {
                 hindrance(part, replica.node())
                         .filter(why -> told.add(replica.node().id + why))
                         .ifPresent(why -> obstacles.accept(
-                                layout.nameOf(part) + " cannot leave broker " + replica.node().id + ": " + why));
+                                layout.obstacle(part, "cannot leave broker " + replica.node().id + ": " + why)));
             }
         }
     }
@@ -128,9 +129,9 @@ final class Evacuation {
             move(part, node, MoveReason.DISK);
         }
         if (node.filled() > FULL) {
-            obstacles.accept("the disk of broker " + node.id + " stays "
+            obstacles.accept(new Obstacle("the disk of broker " + node.id + " stays "
                     + DiskFill.percent(node.capacity(), node.capacity() - node.used)
-                    + " % full, because no other broker can take enough; add a broker, or shorten a retention");
+                    + " % full, because no other broker can take enough; add a broker, or shorten a retention"));
         }
     }
 
@@ -153,8 +154,9 @@ final class Evacuation {
         }
         if (stuck != null) {
             obstacles.accept(
-                    layout.nameOf(stuck)
-                            + " could be in more racks, but their disks would be filled beyond 80 % or into their reserve; add a broker there");
+                    layout.obstacle(
+                            stuck,
+                            "could be in more racks, but their disks would be filled beyond 80 % or into their reserve; add a broker there"));
         }
     }
 

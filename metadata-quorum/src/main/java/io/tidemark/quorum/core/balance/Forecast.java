@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.DiskFill;
 import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.Obstacle;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 record Forecast(Layout layout, BalanceSettings settings) {
     private static final int MOST_OBSTACLES = 20;
 
-    BalanceReport report(List<String> found, WallTime now) {
+    BalanceReport report(List<Obstacle> found, WallTime now) {
         long pausedMs = settings.pausedUntilMs() - now.ms();
         List<String> obstacles = new ArrayList<>();
         if (!settings.on() && layout.planned.stream().anyMatch(move -> move.reason() != MoveReason.RETIRE)) {
@@ -30,7 +31,7 @@ record Forecast(Layout layout, BalanceSettings settings) {
             obstacles.add("the balancer is paused for another " + Quantities.time(pausedMs)
                     + "; 'tidemark balance resume' ends that");
         }
-        found.stream().limit(MOST_OBSTACLES).forEach(obstacles::add);
+        found.stream().limit(MOST_OBSTACLES).map(Obstacle::text).forEach(obstacles::add);
         List<BalanceReport.Move> moves = new ArrayList<>();
         Map<Node, Long> incoming = new HashMap<>();
         for (Move move :

@@ -2,8 +2,10 @@ package io.tidemark.quorum.core.balance;
 
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.Obstacle;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
@@ -164,11 +166,12 @@ final class Layout {
 
     String topicOf(PlannedPartition part) {
         return part.topic.hidden()
-                ? "deleted " + image.undo().deletion(part.topic.id()).name()
+                ? BalanceReport.DELETED + image.undo().deletion(part.topic.id()).name()
                 : part.topic.name();
     }
 
-    String nameOf(PlannedPartition part) {
-        return topicOf(part) + "-" + part.state.id().partition();
+    /** @param words the rest of a sentence that begins with the partition */
+    Obstacle obstacle(PlannedPartition part, String words) {
+        return new Obstacle(topicOf(part), part.state.id().partition(), words);
     }
 }

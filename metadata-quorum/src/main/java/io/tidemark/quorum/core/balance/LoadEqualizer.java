@@ -1,6 +1,7 @@
 package io.tidemark.quorum.core.balance;
 
 import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.Obstacle;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumMap;
@@ -212,7 +213,7 @@ final class LoadEqualizer {
     }
 
     /** Explains a gap that {@link #close} has left. */
-    String obstacle(Gap gap) {
+    Obstacle obstacle(Gap gap) {
         List<PlannedPartition> fitting =
                 gap.high().parts.stream().filter(part -> fits(part, gap)).toList();
         String why;
@@ -228,6 +229,6 @@ final class LoadEqualizer {
         } else {
             why = "each move would widen another gap; more partitions or equal disks would help";
         }
-        return gap.words() + ", but " + why;
+        return new Obstacle(gap.words() + ", but " + why);
     }
 }

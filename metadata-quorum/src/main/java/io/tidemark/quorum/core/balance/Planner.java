@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.Obstacle;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class Planner {
 
     private final boolean knowsWriteRates;
     /** Sentences for operators about the moves that cannot be made, or not yet. */
-    private final List<String> obstacles = new ArrayList<>();
+    private final List<Obstacle> obstacles = new ArrayList<>();
 
     private Planner(ClusterImage image, Loads loads, Timers timers, MonoTime now, WallTime wall) {
         this.layout = new Layout(image, loads, now);
@@ -71,8 +72,8 @@ final class Planner {
         if (silent.isEmpty()) {
             takeSteps(lost);
         } else {
-            obstacles.add("the balancer waits for the loads of the brokers " + silent + ", which report every "
-                    + Quantities.time(QuorumQuery.Load.EVERY_MS));
+            obstacles.add(new Obstacle("the balancer waits for the loads of the brokers " + silent
+                    + ", which report every " + Quantities.time(QuorumQuery.Load.EVERY_MS)));
         }
         Admission admission = new Admission(layout.running);
         for (Move move : layout.planned) {
@@ -102,8 +103,9 @@ final class Planner {
         long unexplained = absent.stream().filter(node -> node.rack != null).count();
         if (3 * unexplained > all) {
             obstacles.add(
-                    unexplained + " of " + all
-                            + " brokers are absent, so none is replaced: the network is the likelier cause. Start them, or retire those that are gone for good");
+                    new Obstacle(
+                            unexplained + " of " + all
+                                    + " brokers are absent, so none is replaced: the network is the likelier cause. Start them, or retire those that are gone for good"));
             return List.of();
         }
         List<Node> lost = new ArrayList<>();
@@ -112,8 +114,8 @@ final class Planner {
             if (leftMs <= 0) {
                 lost.add(node);
             } else if (!node.retiring) {
-                obstacles.add("broker " + node.id + " is absent, so nothing is evened out; it counts as lost in "
-                        + Quantities.time(leftMs));
+                obstacles.add(new Obstacle("broker " + node.id
+                        + " is absent, so nothing is evened out; it counts as lost in " + Quantities.time(leftMs)));
             }
         }
         return lost;
@@ -163,9 +165,9 @@ final class Planner {
         timers.returnedAt.values().removeIf(atMs -> nowMs - atMs >= CALM_MS);
         timers.returnedAt.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
-                .ifPresent(last -> obstacles.add(
+                .ifPresent(last -> obstacles.add(new Obstacle(
                         "broker " + last.getKey() + " has just returned, so nothing is evened out for another "
-                                + Quantities.time(last.getValue() + CALM_MS - nowMs)));
+                                + Quantities.time(last.getValue() + CALM_MS - nowMs))));
         return timers.returnedAt.isEmpty()
                 && layout.nodes.values().stream()
                         .allMatch(node -> node.present
@@ -199,7 +201,8 @@ final class Planner {
         if (leftMs <= 0 || !acts) {
             return true;
         }
-        obstacles.add(gap.get().words() + "; the balancer acts if that lasts for another " + Quantities.time(leftMs));
+        obstacles.add(new Obstacle(
+                gap.get().words() + "; the balancer acts if that lasts for another " + Quantities.time(leftMs)));
         return false;
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.quorum.core.balance;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.DiskState;
+import io.tidemark.model.metadata.Obstacle;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.Site;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ final class Rebuilds {
 
     private Rebuilds() {}
 
-    static List<QuorumCommand> plan(Layout layout, Consumer<String> obstacles) {
+    static List<QuorumCommand> plan(Layout layout, Consumer<Obstacle> obstacles) {
         List<QuorumCommand> commands = new ArrayList<>();
         for (BrokerDisks broker : layout.image.disks().all()) {
             if (broker.disks().stream().anyMatch(disk -> disk.status() == DiskState.Status.GIVEN_UP)
@@ -36,7 +37,7 @@ final class Rebuilds {
         return commands;
     }
 
-    private static Map<PartitionId, Site> sites(Layout layout, BrokerDisks broker, Consumer<String> obstacles) {
+    private static Map<PartitionId, Site> sites(Layout layout, BrokerDisks broker, Consumer<Obstacle> obstacles) {
         Node node = layout.nodes.get(broker.brokerId());
         List<PlannedPartition> lost = layout.parts.stream()
                 .filter(part -> part.state.replicas().contains(node.id)
@@ -60,8 +61,10 @@ final class Rebuilds {
         }
         if (stuck != null) {
             obstacles.accept(
-                    layout.nameOf(stuck) + " cannot be rebuilt on broker " + node.id
-                            + ": it would fill any disk that is left beyond 85 % or into its reserve; make room there, or bring in a new disk with 'disk format'");
+                    layout.obstacle(
+                            stuck,
+                            "cannot be rebuilt on broker " + node.id
+                                    + ": it would fill any disk that is left beyond 85 % or into its reserve; make room there, or bring in a new disk with 'disk format'"));
         }
         return sites;
     }

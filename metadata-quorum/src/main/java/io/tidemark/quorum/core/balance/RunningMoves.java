@@ -4,6 +4,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.Obstacle;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,9 +31,9 @@ public final class RunningMoves {
     private final Timers timers;
     private final long nowMs;
     private final Predicate<Node> lost;
-    private final Consumer<String> obstacles;
+    private final Consumer<Obstacle> obstacles;
 
-    RunningMoves(Layout layout, Timers timers, long nowMs, Predicate<Node> lost, Consumer<String> obstacles) {
+    RunningMoves(Layout layout, Timers timers, long nowMs, Predicate<Node> lost, Consumer<Obstacle> obstacles) {
         this.layout = layout;
         this.timers = timers;
         this.nowMs = nowMs;
@@ -97,13 +98,16 @@ public final class RunningMoves {
                         && copy.getValue() > 0
                         && !copy.getKey().state.isMovingTo(node.id))
                 .findFirst()
-                .ifPresent(copy -> obstacles.accept(layout.nameOf(copy.getKey()) + " waits for room on broker "
-                        + node.id
-                        + ", whose disk would reach its reserve with another " + Quantities.bytes(copy.getValue())
-                        + "; make room there, or "
-                        + (copy.getKey().state.adding().contains(node.id)
-                                ? "cancel the reassignment"
-                                : "reassign the partition")));
+                .ifPresent(copy -> obstacles.accept(layout.obstacle(
+                        copy.getKey(),
+                        "waits for room on broker "
+                                + node.id
+                                + ", whose disk would reach its reserve with another "
+                                + Quantities.bytes(copy.getValue())
+                                + "; make room there, or "
+                                + (copy.getKey().state.adding().contains(node.id)
+                                        ? "cancel the reassignment"
+                                        : "reassign the partition"))));
     }
 
     private Optional<String> hopeless(Move move) {
@@ -150,8 +154,9 @@ public final class RunningMoves {
                 return Optional.of(move);
             }
         }
-        obstacles.accept(layout.nameOf(part)
-                + " waits for more replicas in sync before its move ends; start its brokers " + part.state.replicas());
+        obstacles.accept(layout.obstacle(
+                part,
+                "waits for more replicas in sync before its move ends; start its brokers " + part.state.replicas()));
         return Optional.empty();
     }
 
