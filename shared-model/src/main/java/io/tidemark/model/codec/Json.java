@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 public final class Json {
     private Json() {}
 
+    /** @throws IllegalArgumentException if the value is or contains another type, such as a set, an enum or an id */
     public static String of(Object value) {
         if (value instanceof Map<?, ?> map) {
             return map.entrySet().stream()
@@ -17,7 +18,14 @@ public final class Json {
         if (value instanceof List<?> list) {
             return list.stream().map(Json::of).collect(Collectors.joining(",", "[", "]"));
         }
-        return value instanceof String text ? quoted(text) : String.valueOf(value);
+        if (value instanceof String text) {
+            return quoted(text);
+        }
+        if (value == null || value instanceof Number || value instanceof Boolean) {
+            return String.valueOf(value);
+        }
+        throw new IllegalArgumentException(
+                "JSON has no form for " + value.getClass().getName() + "; convert it to a string, a list or a map");
     }
 
     private static String quoted(String text) {

@@ -1,0 +1,32 @@
+package io.tidemark.model.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("core")
+class JsonTest {
+    @Test
+    void everyTypeOfJsonIsFormatted() {
+        assertThat(Json.of(Map.of(7, Arrays.asList("a\"", 1L, new BigDecimal("0.5"), true, null))))
+                .isEqualTo("{\"7\":[\"a\\\"\",1,0.5,true,null]}");
+    }
+
+    @Test
+    void otherTypesAreRefusedAtAnyDepth() {
+        for (Object other : List.of(Set.of("a"), DayOfWeek.MONDAY, Optional.empty(), 'c')) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> Json.of(Map.of("rows", List.of(other))))
+                    .withMessageContaining(other.getClass().getName());
+        }
+    }
+}
