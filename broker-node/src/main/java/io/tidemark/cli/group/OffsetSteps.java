@@ -1,12 +1,11 @@
 package io.tidemark.cli.group;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Terminal;
+import io.tidemark.node.OffsetBatches;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,15 +17,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Sets or deletes a group's offsets in as many requests (steps) as needed, for {@code group seek} and
- * {@code group delete}. The coordinator writes each request as one batch, of 1 MB at most by default. A failed step
- * does not undo the earlier ones.
+ * {@code group delete}. {@link OffsetBatches} limits a step. A failed step does not undo the earlier ones.
  */
 record OffsetSteps(Cluster cluster, Terminal terminal, String group) {
-    private static final int STEP_BYTES = 900_000;
-
-    /** Bytes of one offset in that batch, without the names of group and topic. */
-    private static final int OFFSET_BYTES = 80;
-
     void set(Map<TopicPartition, OffsetAndMetadata> offsets) {
         List<List<TopicPartition>> steps = steps(offsets.keySet());
         for (List<TopicPartition> step : steps) {
@@ -60,12 +53,8 @@ record OffsetSteps(Cluster cluster, Terminal terminal, String group) {
     }
 
     private List<List<TopicPartition>> steps(Set<TopicPartition> partitions) {
-        int longestTopic = partitions.stream()
-                .mapToInt(partition -> partition.topic().length())
-                .max()
-                .orElse(0);
-        return Lists.partition(
-                List.copyOf(partitions), STEP_BYTES / (OFFSET_BYTES + group.getBytes(UTF_8).length + longestTopic));
+        int size = OffsetBatches.offsetsPerRequest(group, partitions.stream().map(TopicPartition::topic));
+        return Lists.partition(List.copyOf(partitions), size);
     }
 
     private void tell(String verb, List<TopicPartition> step, int all) {

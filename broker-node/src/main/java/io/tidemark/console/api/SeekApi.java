@@ -12,6 +12,7 @@ import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
+import io.tidemark.node.OffsetBatches;
 import io.tidemark.node.Position;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -36,19 +37,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * Serves {@code /api/v1/groups/G/seek}: resets the offsets of a group without members, as {@code tidemark group seek}
  * does. GET previews the effect, and POST commits the offsets.
  */
 record SeekApi(Sources sources) {
-    /** The coordinator writes each request as one batch, of 1 MB at most by default. */
-    private static final int STEP_BYTES = 900_000;
-
-    /** Bytes of one offset in that batch, with the longest name of a topic and without that of the group. */
-    private static final int OFFSET_BYTES = 330;
-
     /** @param topic null for all topics in which the group has offsets */
     record Seek(String to, String topic, String confirm) {}
 
@@ -72,9 +66,11 @@ record SeekApi(Sources sources) {
         GroupLag group = groups.sample(user, request, true).groups().get(0);
         Done.confirm(group.id(), seek.confirm());
         List<Move> moves = plan(user, group, seek, request.zone());
+        int size = OffsetBatches.offsetsPerRequest(
+                group.id(), moves.stream().map(move -> move.topic().name()));
         int done = 0;
         try {
-            for (List<Move> step : Lists.partition(moves, STEP_BYTES / (OFFSET_BYTES + Utils.utf8Length(group.id())))) {
+            for (List<Move> step : Lists.partition(moves, size)) {
                 commit(user, group, step);
                 done += step.size();
             }
