@@ -17,7 +17,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer."
-          description: "Look at the end of its log (cluster.sh logs N) and start it again (cluster.sh start N)."
+          description: "Look at the end of its log (tidemark cluster logs N) and start it again (tidemark cluster start N)."
 
       # A node without the metric counts as 0, so that the alert also fires if no controller is left.
       - alert: TidemarkNoActiveController
@@ -37,7 +37,7 @@ groups:
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} have no leader."
           description: >-
-            They can be neither written nor read. Start the brokers that are down; cluster.sh why TOPIC PARTITION says
+            They can be neither written nor read. Start the brokers that are down; tidemark cluster why TOPIC PARTITION says
             which replica a partition waits for.
 
       - alert: TidemarkUnderMinIsrPartitions
@@ -47,7 +47,7 @@ groups:
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} refuse writes with acks=all."
           description: >-
-            They have fewer replicas in sync than min.insync.replicas. Start the brokers that are down; cluster.sh
+            They have fewer replicas in sync than min.insync.replicas. Start the brokers that are down; tidemark cluster
             health names the partitions.
 
       - alert: TidemarkUnderReplicatedPartitions
@@ -57,7 +57,7 @@ groups:
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} lack a replica in sync."
           description: >-
-            Start the brokers that are down. If all run, one is too slow: cluster.sh why TOPIC PARTITION says how far
+            Start the brokers that are down. If all run, one is too slow: tidemark cluster why TOPIC PARTITION says how far
             its replica is behind.
 
       - alert: TidemarkFencedBroker
@@ -67,8 +67,8 @@ groups:
         annotations:
           summary: "{{ $value }} brokers of {{ $labels.job }} are fenced and lead no partitions."
           description: >-
-            cluster.sh status names them. Start those that are down, and remove one that will not return
-            (kafka.sh cluster unregister --id N).
+            tidemark cluster status names them. Start those that are down, and remove one that will not return
+            (tidemark kafka cluster unregister --id N).
 
       # Every controller counts the elections of the whole cluster.
       - alert: TidemarkUncleanElection
@@ -77,7 +77,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} elected a leader that may lack acknowledged records."
           description: >-
-            metadata-log.sh dump names the partition, the replicas that were compared and the offset from which on
+            tidemark metadata dump names the partition, the replicas that were compared and the offset from which on
             records may be lost. Let the producers send them again.
 
       - alert: TidemarkIsrKeepsShrinking

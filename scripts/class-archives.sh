@@ -7,7 +7,7 @@
 #
 # A node spends most of its start on loading classes. An archive comes from a short run of a node on this machine, and
 # fits only this Java and these jars in their present folder. Nodes also run without archives, but start more slowly and
-# need more memory. The build, "cluster.sh deploy", the .deb and the image run this script; run it yourself if you
+# need more memory. The build, "tidemark cluster deploy", the .deb and the image run this script; run it yourself if you
 # unpacked the tarball by hand. If no archive can be made for a role, the script prints that and does not fail.
 #
 # Environment: JAVA_HOME, TMPDIR.

@@ -13,7 +13,7 @@
 #                     prepares the data directories of all nodes, once, before the first start. Also for a controller
 #                     that lost its directory: it joins again when it starts. This is refused while another controller
 #                     is down, because committed metadata could be lost. --from-image is for a lost majority: all
-#                     controllers start from an image that metadata-log.sh export has saved (docs/operating/controllers.md)
+#                     controllers start from an image that tidemark metadata export has saved (docs/operating/controllers.md)
 #   up                starts all nodes that are not running and waits until they are ready
 #   down              stops all nodes (SIGTERM, a controlled shutdown) and waits for them as long as they make progress;
 #                     kills a node that makes none for TIDEMARK_STOP_TIMEOUT_S
@@ -102,7 +102,7 @@
 # TIDEMARK_SSH_TIMEOUT_S (5), for a machine that does not answer; TIDEMARK_SSH_CONTROL_DIR, where connections are kept
 # for a minute (/tmp/tidemark-ssh-UID); TIDEMARK_NAMED=yes, to omit the line that names the cluster; TIDEMARK_LAUNCHER,
 # a program that starts the nodes. It receives a node's id and command line, and runs the command where the node belongs
-# (scripts/drill.sh uses it to give nodes networks of their own). All nodes then run on this machine.
+# (tidemark drill uses it to give nodes networks of their own). All nodes then run on this machine.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
@@ -155,8 +155,8 @@ source "$(dirname "$0")/console.sh"
 
 # How the operator called this script. Messages of this script, its Java tools and other machines begin the commands
 # that they suggest with it, so that these can be pasted.
-[[ -n $on ]] || TIDEMARK_COMMAND=$(quoted "${TIDEMARK_LAUNCHED:-$0}" ${TIDEMARK_LAUNCHED:+cluster} "${named[@]}")
-export TIDEMARK_COMMAND=${TIDEMARK_COMMAND:-cluster.sh}
+[[ -n $on ]] || TIDEMARK_COMMAND=$(quoted "${TIDEMARK_LAUNCHED:-$(dirname "$0")/tidemark}" cluster "${named[@]}")
+export TIDEMARK_COMMAND=${TIDEMARK_COMMAND:-tidemark cluster}
 
 # Prints the command "$*" of this script as the operator can paste it.
 hint() { echo "$TIDEMARK_COMMAND $*"; }
@@ -218,7 +218,7 @@ health_addresses() {
       fi
     done
   done
-  [[ ${#without[@]} -eq 0 ]] || echo "cluster.sh: not asked, because they have no fixed port for health and metrics" \
+  [[ ${#without[@]} -eq 0 ]] || echo "$(typed_name): not asked, because they have no fixed port for health and metrics" \
     "(set ROLE health.port=PORT in $inventory): ${without[*]}" >&2
   echo "${list#,}"
 }

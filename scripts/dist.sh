@@ -74,15 +74,22 @@ echo "$version" >"$top/VERSION"
 cat >"$work/first-steps" <<STEPS
 
 This is the package of Tidemark $version. It needs bash$([[ $runtime == yes ]] || echo " and Java 17 or later").
+This runs one node until Ctrl-C:
 
-    bin/tidemark quickstart                         # kills a leader under load, and checks every record
-    bin/tidemark cache                              # once: makes nodes and commands start faster
-    bin/tidemark cluster format && bin/tidemark cluster up
-    bin/tidemark topic create orders --partitions 6
-    echo hello | bin/tidemark produce orders
-    bin/tidemark consume orders --until end
-    bin/tidemark cluster down
+    bin/tidemark standalone
 
+Once it prints \`TIDEMARK READY\`, write and read a record in a second terminal:
+
+    export PATH=\$PWD/bin:\$PATH
+    echo hello | tidemark produce greetings
+    tidemark consume greetings --until end
+
+Your own clients need only \`bootstrap.servers=127.0.0.1:9092\`. The node has no login, and is open to everyone on this machine.
+
+    tidemark cache         # once: makes nodes and commands start faster
+    tidemark quickstart    # starts six nodes, kills a leader under load, and checks every record
+
+Next, take the [tutorial](docs/start.md) of fifteen minutes.
 Each command answers --help. If a page names a script that is not in bin, the script is in the source tree.
 
 STEPS

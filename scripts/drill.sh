@@ -12,14 +12,14 @@
 #   --report DIR     where the reports go: NAME.txt, NAME.json, NAME.html (target/drills)
 #   --target kafka   runs the drill on Kafka 4.4.0 (fetched with Maven) with Kafka's defaults: a session of 9 s, G1
 #   --target kafka-equal  the same, with the session (2.5 s) and the memory options of Tidemark's nodes
-#   --secure         runs the drill on a cluster with TLS, logins and ACLs, as cluster.sh secure creates it. Drills that
+#   --secure         runs the drill on a cluster with TLS, logins and ACLs, as tidemark cluster secure creates it. Drills that
 #                    change certificates or ACLs always do
 #   --data DIR       where the cluster's directory is created, and removed afterwards (a temporary directory)
 #   --keep           keeps the cluster's directory, with the nodes' logs
 #   --runs N         runs each drill N times, to see whether all runs end alike; the reports of run K go to DIR/run-K
 #   --cluster-id ID [--inventory FILE] [--cluster-data DIR] [--force]
 #                    uses a running cluster instead of starting one, on this machine or over ssh. The inventory is found
-#                    as by cluster.sh (TIDEMARK_INVENTORY); the id confirms that you mean this cluster. The drill is
+#                    as by tidemark cluster (TIDEMARK_INVENTORY); the id confirms that you mean this cluster. The drill is
 #                    refused if safe-to-stop says no for one of its steps, unless you give --force. It undoes its
 #                    faults, deletes its topics and groups, and changes no disk
 #
@@ -48,7 +48,7 @@ cluster_data=
 force=
 secure=
 taken=()
-usage_error() { echo "drill.sh: $* (--help explains)" >&2; exit 2; }
+usage_error() { echo "$(typed_name): $* (--help explains)" >&2; exit 2; }
 case ${1:-} in
   "") usage >&2; exit 2 ;;
   -h | --help) usage; exit 0 ;;

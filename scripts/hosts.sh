@@ -199,7 +199,7 @@ on_nodes() {
     [[ $job -eq 0 ]] || failed+=("$name")
   done
   [[ ${#failed[@]} -eq 0 ]] || {
-    echo "$(basename "$0"): ${words[0]} failed on: ${failed[*]}" >&2
+    echo "$(typed_name): ${words[0]} failed on: ${failed[*]}" >&2
     return 1
   }
 }

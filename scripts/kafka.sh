@@ -13,7 +13,7 @@
 #
 # Example: scripts/kafka.sh topics --list
 #
-# Without --bootstrap-server, a tool talks to TIDEMARK_BOOTSTRAP, or else to the cluster that cluster.sh operates: that of
+# Without --bootstrap-server, a tool talks to TIDEMARK_BOOTSTRAP, or else to the cluster that tidemark cluster operates: that of
 # the inventory TIDEMARK_INVENTORY, and if that is not set of config/local-3x3.conf. If that cluster is secured, the tool
 # logs in as admin, unless --command-config names the properties of another user.
 set -euo pipefail
@@ -61,7 +61,7 @@ case $tool in
   --fetch) main= ;;
   *)
     tools=$(usage | sed -n '/^Tools:/,/^$/p')
-    echo "kafka.sh: unknown tool '$tool'$(did_you_mean "$tool" "$(xargs -n 1 <<<"${tools#Tools:}")")" >&2
+    echo "$(typed_name): unknown tool '$tool'$(did_you_mean "$tool" "$(xargs -n 1 <<<"${tools#Tools:}")")" >&2
     echo "$tools" >&2
     exit 1
     ;;

@@ -29,7 +29,7 @@ JDK_HINT="on Debian: apt-get install -y openjdk-17-jdk-headless maven"
 
 # Prints one line to stderr and ends the script with status 1.
 die() {
-  echo "$(basename "$0"): $*" >&2
+  echo "$(typed_name): $*" >&2
   exit 1
 }
 
@@ -37,23 +37,33 @@ die() {
 # Some scripts of scripts/dev have a link in scripts; the help names the path that was used.
 usage() {
   awk -v name="$(basename "$0")" -v folder="$(basename "$(cd "$(dirname "$0")" && pwd)")" \
-    -v launched="${TIDEMARK_LAUNCHED:+$(TIDEMARK_PROGRAM=tidemark command_for "${0##*/}")}" '
+    -v launched="${TIDEMARK_LAUNCHED:+$(typed_name)}" '
     NR > 1 && !/^#/ { exit }
     launched != "" { gsub("scripts/" name, launched) }
     folder == "scripts" { gsub("scripts/dev/" name, "scripts/" name) }
     NR > 1 { sub(/^# ?/, ""); gsub("scripts/" name, folder "/" name); print }' "$0"
 }
 
-# Prints the words that run the script $1 for this user, who has typed either a script or the command tidemark.
-command_for() {
-  case ${TIDEMARK_LAUNCHED:+$1} in
-    "") printf '%q\n' "$(dirname "$0")/$1" ;;
-    tidemark | tidemark.sh) echo "$TIDEMARK_PROGRAM" ;;
-    metadata-log.sh) echo "$TIDEMARK_PROGRAM metadata" ;;
-    class-archives.sh) echo "$TIDEMARK_PROGRAM cache" ;;
-    *) echo "$TIDEMARK_PROGRAM ${1%.sh}" ;;
+# Prints the command that runs the script $1, or the script's name if it has no command.
+command_name() {
+  case $1 in
+    tidemark.sh) echo tidemark ;;
+    metadata-log.sh) echo "tidemark metadata" ;;
+    class-archives.sh) echo "tidemark cache" ;;
+    cluster.sh | drill.sh | kafka.sh | log.sh | quickstart.sh) echo "tidemark ${1%.sh}" ;;
+    *) echo "$1" ;;
   esac
 }
+
+# Prints the command that runs the script $1 for a hint, with a path that this user can paste.
+command_for() {
+  local name
+  name=$(command_name "$1")
+  printf '%q%s\n' "${TIDEMARK_LAUNCHED:-$(dirname "$0")/tidemark}" "${name#tidemark}"
+}
+
+# Prints the name of this script for its errors and its usage: the command, unless the user has typed a script's path.
+typed_name() { if [[ -n ${TIDEMARK_LAUNCHED:-} ]]; then command_name "${0##*/}"; else echo "${0##*/}"; fi; }
 
 # Prints the path $1 with the home directory in place of "~/". A path that exists as it is written, below the folder $2,
 # stays: earlier releases have stored data there.

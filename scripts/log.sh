@@ -13,7 +13,7 @@
 # Without TOPIC the first three read all partitions; with --json they print JSON. COMMAND --help shows the options.
 #
 # Source of the first three:
-#   by default         all brokers of the inventory (as for cluster.sh) that are on this machine, or broker N with
+#   by default         all brokers of the inventory (as for tidemark cluster) that are on this machine, or broker N with
 #                      --node N. They may be running; these commands only read
 #   --dir DIR          a broker's data directory, or a copy of it, or the folder of one partition
 #
@@ -36,7 +36,7 @@ source "$(dirname "$0")/hosts.sh"
 
 # Ends the script with status 2, because 1 means damage.
 misused() {
-  echo "$(basename "$0"): $*" >&2
+  echo "$(typed_name): $*" >&2
   exit 2
 }
 

@@ -17,7 +17,7 @@
 # shows all options; --json prints JSON. docs/reference/metadata-log.md explains everything.
 #
 # Where it reads:
-#   by default         any running controller of the inventory that cluster.sh takes (TIDEMARK_INVENTORY); if none runs,
+#   by default         any running controller of the inventory that tidemark cluster takes (TIDEMARK_INVENTORY); if none runs,
 #                      the directory of the first controller. verify reads all controllers
 #   --inventory FILE   another cluster; --data DIR if its data is not in data/NAME
 #   --node N           controller N, or its directory if it does not run
@@ -44,7 +44,7 @@ COMMANDS=(why show diff dump watch export verify)
 
 # Ends the script with status 2, because 1 means damage.
 misused() {
-  echo "$(basename "$0"): $*" >&2
+  echo "$(typed_name): $*" >&2
   exit 2
 }
 

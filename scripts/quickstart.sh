@@ -8,7 +8,7 @@
 # idempotent), kills the partition's leader with kill -9 in the middle, reads everything back with an unmodified
 # consumer, starts the killed broker again and waits until all replicas are in sync. The exit status is the verdict.
 #
-#   --keep            leave the cluster running, where cluster.sh and metadata-log.sh find it, and print how to use it
+#   --keep            leave the cluster running, where tidemark cluster and tidemark metadata find it, and print how to use it
 #   --json FILE       write the figures to FILE as well
 #   --rate N          records a second (default 500)
 #   --inventory FILE  use this inventory (default TIDEMARK_INVENTORY, and if that is not set config/local-3x3.conf)

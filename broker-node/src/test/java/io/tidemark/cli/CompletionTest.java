@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -56,6 +57,11 @@ class CompletionTest {
                 .limit(1)
                 .filter(first -> !path.endsWith("create"))
                 .forEach(first -> row.add(kind(first) + (first.isMultiValue() ? "..." : "")));
+        command.positionalParameters().stream()
+                .limit(1)
+                .map(ArgSpec::completionCandidates)
+                .filter(Objects::nonNull)
+                .forEach(words -> words.forEach(row::add));
         command.subcommands().forEach((name, below) -> add(path + " " + name, below.getCommandSpec()));
     }
 
@@ -97,17 +103,19 @@ class CompletionTest {
                 CliMain.parser(new Terminal(System.in, System.out, System.err, Map.of(), false, false), "")
                         .getCommandSpec());
         commands("cluster.sh").forEach(command -> add("cluster " + command.group(1), command.group(2)));
-        for (String command : List.of("status", "health", "why", "safe-to-stop")) {
+        for (String command : List.of("status", "health", "why", "safe-to-stop", "console")) {
             add("cluster " + command, "--node-file FILE");
         }
+        add("console", "--inventory FILE --data DIR");
+        row("tidemark console").addAll(row("tidemark cluster console"));
         String usage = "# (usage:)? +scripts/.*";
-        for (String command : List.of("cluster", "quickstart")) {
+        for (String command : List.of("cluster", "quickstart", "kafka")) {
             add(command, help(command + ".sh", usage));
         }
         addCommands("tidemark log", LogTool.class);
         add("log", help("log.sh", "# usage:.*"));
         addCommands("tidemark metadata", MetadataLogMain.class);
-        add("metadata", help("metadata-log.sh", "# usage:.*"));
+        add("metadata", help("metadata-log.sh", "# usage:.*|# {3}--.*"));
         add("cache", help("class-archives.sh", usage));
         add("standalone", help("tidemark.sh", ".*tidemark.sh standalone.*"));
         add("start", help("tidemark.sh", ".*tidemark.sh start.*"));
@@ -118,6 +126,7 @@ class CompletionTest {
         add("drill run", help("drill.sh", "# {3}--.*"));
         add("drill all", help("drill.sh", "# {3}--.*"));
         add("version", "--json");
+        row("tidemark").add("--version");
         row("tidemark drill run").add("DRILL");
         row("tidemark cluster why").add("TOPIC");
         row("tidemark completion").addAll(List.of("bash", "zsh", "fish"));
@@ -140,6 +149,9 @@ class CompletionTest {
     @ParameterizedTest
     @CsvSource({
         "to, topic",
+        "--v, --version",
+        "balance p, pause",
+        "console --no, --no-tunnel --node-file",
         "disk fo, forget format",
         "topic de, delete deleted describe",
         "consume -b h:1 t --u, --uncommitted --until",

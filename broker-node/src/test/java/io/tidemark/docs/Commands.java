@@ -35,12 +35,6 @@ final class Commands {
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .forEach(this::add);
-        // These exist, but the completion does not offer them.
-        add("tidemark: --version");
-        add("tidemark kafka: --fetch");
-        add("tidemark metadata: --controllers=VALUE --cluster-id=VALUE");
-        add("tidemark balance: on advise pause resume unpin");
-        following.put("tidemark console", following.get("tidemark cluster console"));
     }
 
     /** Returns the first unknown word of each call in this line. */

@@ -2,6 +2,8 @@ package io.tidemark.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -9,15 +11,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that the pages name only commands and options that exist, and spell them {@code tidemark ...}. */
+/** Checks that pages and messages name only commands and options that exist, and spell them {@code tidemark ...}. */
 @Tag("core")
 class NamedCommandsTest {
     private static final Tree TREE = Tree.SOURCES;
     private static final Commands COMMANDS = new Commands();
     private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]*");
+    /** Only the sources that contain this are parsed, which saves time. */
+    private static final Pattern MAY_NAME_A_COMMAND = Pattern.compile("tidemark[ \"]|Command\\.of|\\.sh\\b");
     /** Options of scripts/dist.sh and of Kafka's tools that pages name without their command. */
     private static final List<String> OF_OTHER_PROGRAMS = List.of(
             "--deb", "--jdk", "--junit", "--runtime", "--bootstrap-controller", "--describe", "--offsets-decoder");
@@ -58,6 +63,40 @@ class NamedCommandsTest {
             assertThat(ScriptHelp.SCRIPT.matcher(text).results().map(MatchResult::group))
                     .isEmpty();
         });
+    }
+
+    @Test
+    void messagesNameCommandsThatExistAndNoScripts() throws IOException {
+        List<String> messages = Messages.of(TREE.filesEndingIn(".java").stream()
+                .filter(file -> TREE.name(file).contains("/src/main/"))
+                .filter(file -> MAY_NAME_A_COMMAND.matcher(Tree.read(file)).find())
+                .toList());
+
+        assertThat(messages.stream().flatMap(Messages::commandsIn).toList())
+                .isNotEmpty()
+                .filteredOn(command -> !COMMANDS.unknownIn(command).isEmpty())
+                .isEmpty();
+        // A single word is the name of a file or of a client.
+        assertThat(messages.stream()
+                        .filter(text -> text.contains(" ")
+                                && ScriptHelp.SCRIPT.matcher(text).find()))
+                .isEmpty();
+    }
+
+    @Test
+    void unknownWordInAMessageIsFound(@TempDir Path folder) throws IOException {
+        Path source = Files.writeString(folder.resolve("A.java"), """
+                class A {
+                    // tidemark comment
+                    String a = "run 'tidemark retire " + id + " --now' or 'tidemark " + "topic' again";
+                    String b = "run " + (one ? ClusterCommand.of("begin " + id) : OwnCommand.of("start", "--env"));
+                }
+                """);
+
+        assertThat(Messages.of(List.of(source)).stream()
+                        .flatMap(Messages::commandsIn)
+                        .flatMap(command -> COMMANDS.unknownIn(command).stream()))
+                .containsExactly("--now", "begin", "--env");
     }
 
     @ParameterizedTest

@@ -35,6 +35,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 abstract class ClusterScriptCases {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    /** Hints name the command, also if the script was started by its path. */
+    private static final String SUGGESTED = ROOT + "/scripts/tidemark cluster";
+
     private static final String CLUSTER = "AAAAAAAAAAAAAAAAAAAAAA";
 
     @TempDir
@@ -127,7 +130,7 @@ abstract class ClusterScriptCases {
     }
 
     private Result cluster(String command) throws Exception {
-        List<String> words = new ArrayList<>(List.of(script().split(" ")));
+        List<String> words = new ArrayList<>(List.of(onThisCluster(entrance()).split(" ")));
         words.addAll(List.of(command.split(" ")));
         return ScriptsTest.run(words, environment);
     }
@@ -136,8 +139,8 @@ abstract class ClusterScriptCases {
     abstract String entrance();
 
     /** Returns the beginning of each command of the script for this cluster. */
-    private String script() {
-        return entrance() + " --inventory " + inventory + " --data " + data;
+    private String onThisCluster(String program) {
+        return program + " --inventory " + inventory + " --data " + data;
     }
 
     private Map<String, String> files() throws IOException {
@@ -317,7 +320,7 @@ abstract class ClusterScriptCases {
         Result refused = cluster(command);
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.out()).isEmpty();
-        assertThat(refused.err()).hasLineCount(1).contains(error.replace("SCRIPT", entrance()));
+        assertThat(refused.err()).hasLineCount(1).contains(error.replace("SCRIPT", SUGGESTED));
         assertThat(asked()).isEmpty();
     }
 
@@ -370,7 +373,8 @@ abstract class ClusterScriptCases {
         assertThat(asked()).singleElement().asString().contains("StatusMain", " --safe-to-stop 1");
         assertThat(nodes.get(0).isAlive()).isTrue();
         String hint = "To do it all the same: ";
-        assertThat(refused.err()).contains("node 1 was not stopped. " + hint + script() + " stop 1 --force\n");
+        assertThat(refused.err())
+                .contains("node 1 was not stopped. " + hint + onThisCluster(SUGGESTED) + " stop 1 --force\n");
         Result forced = ScriptsTest.run(
                 List.of("-c", refused.err().substring(refused.err().indexOf(hint) + hint.length())), environment);
         assertThat(forced.out()).contains("stopped: 1 ");
@@ -384,7 +388,7 @@ abstract class ClusterScriptCases {
     @Test
     void restartStopsOnlyWhatIsSafeToStop() throws Exception {
         runs(1, true);
-        assertThat(cluster("restart 1").err()).contains(script() + " restart 1 --force\n");
+        assertThat(cluster("restart 1").err()).contains(onThisCluster(SUGGESTED) + " restart 1 --force\n");
         assertThat(nodes.get(0).isAlive()).isTrue();
         answer("--safe-to-stop", "");
         cluster("restart 1");
@@ -573,8 +577,9 @@ abstract class ClusterScriptCases {
         runs(1, true);
         Result refused = cluster("secure");
         assertThat(refused.status()).isEqualTo(1);
-        assertThat(refused.err()).contains("node 1 is running", script() + " down");
-        assertThat(cluster("user list").err()).contains("is not secured; first run: " + script() + " secure");
+        assertThat(refused.err()).contains("node 1 is running", onThisCluster(SUGGESTED) + " down");
+        assertThat(cluster("user list").err())
+                .contains("is not secured; first run: " + onThisCluster(SUGGESTED) + " secure");
         assertThat(asked()).isEmpty();
     }
 
@@ -742,7 +747,7 @@ abstract class ClusterScriptCases {
                 .allSatisfy(file -> assertThat(unpacked.resolve(file.group())).exists());
         assertThat(unpacked.resolve("README.md"))
                 .content()
-                .contains("bin/tidemark cluster up", "## Documentation")
+                .contains("bin/tidemark standalone", "## Documentation")
                 .doesNotContain("scripts/tidemark");
         assertThat(run(Map.of(), unpacked.resolve("bin/drill.sh"), "--help")).contains("usage: bin/drill.sh");
         assertThat(run(Map.of(), unpacked.resolve("bin/cluster.sh"), "--help")).contains("usage: bin/cluster.sh");

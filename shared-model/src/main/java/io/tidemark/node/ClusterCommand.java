@@ -23,6 +23,6 @@ public final class ClusterCommand {
     }
 
     static String of(String arguments, Map<String, String> environment) {
-        return environment.getOrDefault(VARIABLE, "scripts/cluster.sh") + " " + arguments;
+        return environment.getOrDefault(VARIABLE, "tidemark cluster") + " " + arguments;
     }
 }

@@ -24,7 +24,7 @@ import java.util.Set;
 public final class FormatMain {
     private static final String USAGE = String.join(
             System.lineSeparator(),
-            "usage: format -c FILE [-c FILE ...] -t CLUSTER_ID [-g] [FIRST MEMBERS] [FIRST USERS]",
+            "usage: tidemark format -c FILE [-c FILE ...] -t CLUSTER_ID [-g] [FIRST MEMBERS] [FIRST USERS]",
             "         writes meta.properties into the data directories that each FILE names; takes the options of Kafka's",
             "         kafka-storage.sh, in their long forms too (--config, --cluster-id, --ignore-formatted)",
             "       FIRST MEMBERS, for controllers whose FILE has no controller.quorum.voters:",

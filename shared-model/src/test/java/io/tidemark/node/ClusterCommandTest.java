@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 class ClusterCommandTest {
     @Test
     void commandBeginsLikeTheOneThatTheOperatorGave() {
-        assertThat(ClusterCommand.of("start 2", Map.of("TIDEMARK_COMMAND", "bin/cluster.sh --inventory my.conf")))
-                .isEqualTo("bin/cluster.sh --inventory my.conf start 2");
-        assertThat(ClusterCommand.of("start 2", Map.of())).isEqualTo("scripts/cluster.sh start 2");
+        assertThat(ClusterCommand.of("start 2", Map.of("TIDEMARK_COMMAND", "bin/tidemark cluster --inventory my.conf")))
+                .isEqualTo("bin/tidemark cluster --inventory my.conf start 2");
+        assertThat(ClusterCommand.of("start 2", Map.of())).isEqualTo("tidemark cluster start 2");
     }
 }

@@ -38,7 +38,7 @@ class NodeDirectoryTest {
 
     @Test
     void emptyDirectoryIsRefusedAndLeftEmpty() throws IOException {
-        assertRefused(parent, "is not formatted", "cluster.sh format");
+        assertRefused(parent, "is not formatted", "tidemark cluster format");
         try (var entries = Files.list(parent)) {
             assertThat(entries).isEmpty();
         }

@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.Moment;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -30,8 +31,22 @@ import picocli.CommandLine.Parameters;
             "  unpin [TOPIC]  lets it move the partitions that were placed by hand"
         })
 public final class Balance extends ClientCommand {
+    private static final List<String> ACTIONS = List.of("on", "advise", "pause", "resume", "unpin");
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "see below")
+    /** Offers the actions to the shell's completion. */
+    static final class Actions implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return ACTIONS.iterator();
+        }
+    }
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "ACTION",
+            description = "see below",
+            completionCandidates = Actions.class)
     private String action = "";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "ARGUMENT", description = "of the action")
@@ -39,7 +54,7 @@ public final class Balance extends ClientCommand {
 
     @Override
     protected void checkUsage() {
-        if (!List.of("", "on", "advise", "pause", "resume", "unpin").contains(action)) {
+        if (!action.isEmpty() && !ACTIONS.contains(action)) {
             throw Failure.ofUsage("unknown action " + action + "; the actions are on, advise, pause, resume and unpin");
         } else if (action.equals("pause")
                 && Moment.length(String.valueOf(argument)).isEmpty()) {

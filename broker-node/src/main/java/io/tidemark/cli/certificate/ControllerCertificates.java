@@ -96,7 +96,7 @@ public final class ControllerCertificates implements Callable<Integer> {
                 "# Made " + key + ", valid for " + OF_A_NODE.toDays() + " days. The node needs it and nodes-ca.pem.");
         Map<String, String> changes = changes(reader, node, key, trust);
         if (changes.containsKey(HealthConfig.SSL)) {
-            terminal.note("# The health port gets TLS, so that 'cluster health' can read it. Monitoring needs "
+            terminal.note("# The health port gets TLS, so that 'tidemark cluster health' can read it. Monitoring needs "
                     + HealthConfig.TOKEN_FILE + ".");
         }
         terminal.note(

@@ -48,7 +48,7 @@ public final class Failure extends RuntimeException {
                 .min(Comparator.comparingInt(other -> KnownKeys.distance(name, other)));
         return new Failure("the " + kind + " " + name + " does not exist; "
                 + similar.map(other -> "did you mean " + other + "?")
-                        .orElse("'" + kind + " list' shows those that do"));
+                        .orElse("'tidemark " + kind + " list' shows those that do"));
     }
 
     /** Puts a failure of Kafka's clients into words. */

@@ -43,7 +43,7 @@ public record OwnCalls(Cluster cluster) {
                 .toList();
         if (found.isEmpty()) {
             throw new Failure("the cluster keeps no deleted topic " + nameOrId
-                    + "; 'topic deleted' lists those that it keeps for " + Deletion.RETENTION);
+                    + "; 'tidemark topic deleted' lists those that it keeps for " + Deletion.RETENTION);
         }
         return found;
     }

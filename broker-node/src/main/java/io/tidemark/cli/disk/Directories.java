@@ -90,7 +90,7 @@ record Directories(Cluster cluster, int broker) {
         try {
             cluster.await(new OwnAdmin(cluster.admin).editForBroker(broker, operation, key, value));
         } catch (TimeoutException e) {
-            throw new Failure("broker " + broker + " has not finished yet, and may go on; 'disk list " + broker
+            throw new Failure("broker " + broker + " has not finished yet, and may go on; 'tidemark disk list " + broker
                     + "' and its log show the outcome");
         }
     }
@@ -148,7 +148,7 @@ record Directories(Cluster cluster, int broker) {
                         .forEach(topic -> leaderless.add("some of the deleted topic " + topic.name()));
         return List.of(
                 "this gives up any logs that broker " + broker + " had in " + path
-                        + "; if that disk is only unmounted, mount it and use 'disk online'",
+                        + "; if that disk is only unmounted, mount it and use 'tidemark disk online'",
                 leaderless.isEmpty()
                         ? "all partitions of this broker that you may describe have a leader"
                         : "these partitions have no leader, and may lose their last copy: "

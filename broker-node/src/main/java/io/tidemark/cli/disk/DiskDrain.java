@@ -44,7 +44,7 @@ final class DiskDrain extends DiskOrder {
             throw refused;
         }
         if (!await) {
-            report(path, "draining", "; 'disk list " + broker + "' shows the progress");
+            report(path, "draining", "; 'tidemark disk list " + broker + "' shows the progress");
             return;
         }
         try (Progress progress = new Progress(terminal, true, () -> state)) {
@@ -52,14 +52,15 @@ final class DiskDrain extends DiskOrder {
                 Uninterruptibles.sleepUninterruptibly(LOOK);
             }
         }
-        report(path, "drained", ", and takes no replicas until 'disk uncordon'");
+        report(path, "drained", ", and takes no replicas until 'tidemark disk uncordon'");
     }
 
     private boolean isEmpty(Directories directories, String path) {
         Map<String, LogDirDescription> all = directories.all();
         LogDirDescription source = all.get(path);
         if (source == null || source.error() != null) {
-            throw new Failure(path + " went offline before it was empty; see 'disk online' and 'disk forget'");
+            throw new Failure(
+                    path + " went offline before it was empty; see 'tidemark disk online' and 'tidemark disk forget'");
         }
         int left = source.replicaInfos().size();
         state = Text.count(left, "replica") + " left";

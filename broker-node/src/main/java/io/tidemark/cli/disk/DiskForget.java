@@ -24,7 +24,8 @@ final class DiskForget extends DiskOrder {
         Optional<String> listed = directories.find(typed);
         String path = listed.orElse(typed);
         if (listed.isPresent() && directories.isOnline(path)) {
-            throw new Failure(path + " is online; 'disk drain' empties it. Name a former disk of that path by its id");
+            throw new Failure(
+                    path + " is online; 'tidemark disk drain' empties it. Name a former disk of that path by its id");
         }
         confirmation.require(terminal, directories.loss(path));
         directories.order(OwnResource.DISK_FORGET, path);

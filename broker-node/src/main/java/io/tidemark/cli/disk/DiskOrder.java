@@ -16,7 +16,7 @@ abstract class DiskOrder extends ClientCommand {
     @Parameters(index = "0", paramLabel = "BROKER", description = "its id")
     int broker;
 
-    @Parameters(index = "1", paramLabel = "PATH", description = "the directory as in 'disk list', or its end")
+    @Parameters(index = "1", paramLabel = "PATH", description = "the directory as in 'tidemark disk list', or its end")
     String typed;
 
     abstract void run(Directories directories) throws IOException;

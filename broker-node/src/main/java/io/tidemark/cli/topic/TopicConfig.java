@@ -72,7 +72,7 @@ final class TopicConfig extends ClientCommand {
         changes.forEach((key, value) -> {
             ConfigEntry old = before.get(key);
             if (old == null && !UNLISTED.contains(key)) {
-                throw new Failure("topics have no setting " + key + "; 'topic config " + name + "' shows all");
+                throw new Failure("topics have no setting " + key + "; 'tidemark topic config " + name + "' shows all");
             }
             edits.add(new AlterConfigOp(new ConfigEntry(key, value), value == null ? OpType.DELETE : OpType.SET));
             table.row(key, old == null ? null : old.value(), value);

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "delete",
-        description = "Deletes topics with their records. 'topic restore' undoes that for undo.retention.ms.")
+        description = "Deletes topics with their records. 'tidemark topic restore' undoes that for undo.retention.ms.")
 final class TopicDelete extends ClientCommand {
     @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "names, not patterns")
     private Set<String> names;
@@ -46,8 +46,9 @@ final class TopicDelete extends ClientCommand {
         List<String> loss = new ArrayList<>();
         for (TopicDescription topic : topics) {
             if (topic.isInternal()) {
-                throw new Failure(topic.name()
-                        + " holds the state of all groups or transactions; delete single groups with 'group delete'");
+                throw new Failure(
+                        topic.name()
+                                + " holds the state of all groups or transactions; delete single groups with 'tidemark group delete'");
             }
             Logs logs = Logs.of(cluster, List.of(topic));
             int offline = topic.partitions().size() - logs.ends().size();

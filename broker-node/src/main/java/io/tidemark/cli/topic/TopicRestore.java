@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = "Brings a deleted topic back, with its records, settings and the offsets of its groups.")
 final class TopicRestore extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "its name, or its id from 'topic deleted'")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "its name, or its id from 'tidemark topic deleted'")
     private String wanted;
 
     @Option(names = "--as", paramLabel = "NAME", description = "another name for it")

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
             "may lack a record only if that was aborted, has no key, or is replaced by a later one of its key. It may",
             "also lack the tombstones and markers that it has removed, and the records that they deleted."
         },
-        footer = {"", "Example:", "  log.sh compare orders"})
+        footer = {"", "Example:", "  tidemark log compare orders"})
 final class CompareCommand implements Callable<Integer> {
     @Mixin
     private LogOptions options;

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description =
                 "Shows the segments of each log. Reads the headers of the batches; verify reads the records, too.",
-        footer = {"", "Example:", "  log.sh inspect orders 0 --batches --from 1200 --to 1300"})
+        footer = {"", "Example:", "  tidemark log inspect orders 0 --batches --from 1200 --to 1300"})
 final class InspectCommand implements Callable<Integer> {
     @Mixin
     private LogOptions options;

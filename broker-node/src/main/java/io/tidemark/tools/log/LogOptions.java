@@ -165,8 +165,8 @@ final class LogOptions {
         Map<String, Long> copies = found.stream()
                 .collect(Collectors.groupingBy(ReplicaFiles::toString, TreeMap::new, Collectors.counting()));
         copies.values().removeIf(count -> count == 1);
-        copies.forEach((replica, count) -> note(
-                "note: " + replica + " is in " + count + " directories; 'cluster.sh why' names the one that counts"));
+        copies.forEach((replica, count) -> note("note: " + replica + " is in " + count
+                + " directories; 'tidemark cluster why' names the one that counts"));
         return found.stream()
                 .map(one -> copies.containsKey(one.toString()) ? one.withDirectory() : one)
                 .toList();

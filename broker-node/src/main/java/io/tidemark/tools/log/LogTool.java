@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
  * in the data directories of brokers, which may be running, and have damage repaired or skipped.
  */
 @Command(
-        name = "log",
+        name = "tidemark log",
         mixinStandardHelpOptions = true,
         description = "Reads the logs of partitions from the data directories of brokers.",
         subcommands = {
@@ -46,7 +46,7 @@ public final class LogTool implements Runnable {
         command.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
         command.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
         command.setExecutionExceptionHandler((problem, failed, parsed) -> {
-            err.println("log: " + words(problem));
+            err.println("tidemark log: " + words(problem));
             return 1;
         });
         command.setUsageHelpLongOptionsMaxWidth(30);

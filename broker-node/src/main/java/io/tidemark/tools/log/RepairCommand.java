@@ -15,7 +15,7 @@ import picocli.CommandLine.ParentCommand;
             "Has every replica of a partition read its whole log, and copy damaged ranges from another replica.",
             "The brokers must be running. Ends with status 1 if damage is left or a replica does not answer."
         },
-        footer = {"", "Example:", "  log.sh repair orders 3"})
+        footer = {"", "Example:", "  tidemark log repair orders 3"})
 final class RepairCommand implements Callable<Integer> {
     @Mixin
     private LivePartition partition;

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
             "Gives up records that no replica can read: empty batches take their place, for good. Tries a repair first,"
                     + " and refuses if a replica has one of the offsets. The metadata log records the user and the reason."
         },
-        footer = {"", "Example:", "  log.sh skip orders 3 1200 1299 --reason 'both disks failed, ticket 4711'"})
+        footer = {"", "Example:", "  tidemark log skip orders 3 1200 1299 --reason 'both disks failed, ticket 4711'"})
 final class SkipCommand implements Callable<Integer> {
     @Mixin
     private LivePartition partition;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
             "before it ends, and that its leader epoch is that of leader-epoch-checkpoint. Ends with status 1 if",
             "anything is damaged, or a directory or a log was not read."
         },
-        footer = {"", "Example:", "  log.sh verify"})
+        footer = {"", "Example:", "  tidemark log verify"})
 final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private LogOptions options;

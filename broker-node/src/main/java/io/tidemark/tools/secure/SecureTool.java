@@ -53,7 +53,7 @@ public final class SecureTool {
     }
 
     private static int fail(PrintStream err, String reason) {
-        err.println("cluster.sh: " + reason);
+        err.println("tidemark cluster: " + reason);
         return FAILED;
     }
 

@@ -155,7 +155,7 @@ class DrillScriptTest {
         assertThat(run(SCRIPT.resolveSibling("kafka.sh"), "topic").output).contains("did you mean topics?");
         assertThat(drill("run", "--help").status).isZero();
         assertThat(drill("run", "leader-killed", "--inventory", "x.conf").output)
-                .contains("cluster.sh --inventory x.conf cluster-id");
+                .contains("tidemark cluster --inventory x.conf cluster-id");
     }
 
     private static final String EVERYTHING_AT_ONCE = """

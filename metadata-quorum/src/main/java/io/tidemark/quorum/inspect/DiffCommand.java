@@ -24,10 +24,10 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  metadata-log.sh diff -5m now",
-            "  metadata-log.sh diff 12:00 12:05",
-            "  metadata-log.sh diff 1000 2000",
-            "  metadata-log.sh diff DIRECTORY-OF-101 DIRECTORY-OF-102"
+            "  tidemark metadata diff -5m now",
+            "  tidemark metadata diff 12:00 12:05",
+            "  tidemark metadata diff 1000 2000",
+            "  tidemark metadata diff DIRECTORY-OF-101 DIRECTORY-OF-102"
         })
 final class DiffCommand implements Callable<Integer> {
     @Mixin

@@ -18,9 +18,9 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  metadata-log.sh dump --topic orders-3 --from -5m",
-            "  metadata-log.sh dump --from 12:00 --to 12:05 --kind FenceBrokers",
-            "  metadata-log.sh --dir DIR dump --json | jq ."
+            "  tidemark metadata dump --topic orders-3 --from -5m",
+            "  tidemark metadata dump --from 12:00 --to 12:05 --kind FenceBrokers",
+            "  tidemark metadata --dir DIR dump --json | jq ."
         })
 final class DumpCommand implements Callable<Integer> {
     @Mixin

@@ -35,9 +35,9 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  metadata-log.sh export image",
-            "  metadata-log.sh export --at 10:42 --json state.json",
-            "  metadata-log.sh export --at 1234 --dir DIR ."
+            "  tidemark metadata export image",
+            "  tidemark metadata export --at 10:42 --json state.json",
+            "  tidemark metadata export --at 1234 --dir DIR ."
         })
 final class ExportCommand implements Callable<Integer> {
     @Mixin

@@ -32,10 +32,10 @@ import picocli.CommandLine.Spec;
             ExportCommand.class,
             VerifyCommand.class
         },
-        footer = {"", "Examples:", "  metadata-log.sh why --from -5m", "  metadata-log.sh show --at -5m"})
+        footer = {"", "Examples:", "  tidemark metadata why --from -5m", "  tidemark metadata show --at -5m"})
 public final class MetadataLogMain implements Runnable {
     /** Of the script that starts this program: nobody calls the program itself. */
-    static final String NAME = "metadata-log.sh";
+    static final String NAME = "tidemark metadata";
 
     /** Options of the script, which it accepts before and after the command. */
     private static final String SOURCE = "%nWhere it reads, by default the cluster of the inventory:%n"

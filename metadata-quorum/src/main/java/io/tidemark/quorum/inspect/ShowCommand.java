@@ -15,9 +15,9 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  metadata-log.sh show --at -5m",
-            "  metadata-log.sh show orders-3 --at 10:42",
-            "  metadata-log.sh show --broker 2 --at 2026-11-30T12:03:04.120"
+            "  tidemark metadata show --at -5m",
+            "  tidemark metadata show orders-3 --at 10:42",
+            "  tidemark metadata show --broker 2 --at 2026-11-30T12:03:04.120"
         })
 final class ShowCommand implements Callable<Integer> {
     @Mixin

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
             "along the whole history, every snapshot against the entries before it, and the controllers against",
             "each other. Reports each problem, and then ends with status 1."
         },
-        footer = {"", "Examples:", "  metadata-log.sh verify", "  metadata-log.sh verify --dir DIR1 --dir DIR2"})
+        footer = {"", "Examples:", "  tidemark metadata verify", "  tidemark metadata verify --dir DIR1 --dir DIR2"})
 final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private LogOptions options;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         name = "watch",
         description = "Shows the entries of a running cluster as they are committed, until you interrupt it. If its"
                 + " controller stops, it reads from another one.",
-        footer = {"", "Examples:", "  metadata-log.sh watch", "  metadata-log.sh watch --topic orders --json"})
+        footer = {"", "Examples:", "  tidemark metadata watch", "  tidemark metadata watch --topic orders --json"})
 final class WatchCommand implements Callable<Integer> {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

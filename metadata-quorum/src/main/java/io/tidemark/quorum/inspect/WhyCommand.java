@@ -21,10 +21,10 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  metadata-log.sh why --from 10:40 --to 10:45",
-            "  metadata-log.sh why --from -5m",
-            "  metadata-log.sh why orders-3 --at 10:42",
-            "  metadata-log.sh why orders 3"
+            "  tidemark metadata why --from 10:40 --to 10:45",
+            "  tidemark metadata why --from -5m",
+            "  tidemark metadata why orders-3 --at 10:42",
+            "  tidemark metadata why orders 3"
         })
 final class WhyCommand implements Callable<Integer> {
     @Mixin
@@ -157,7 +157,7 @@ final class WhyCommand implements Callable<Integer> {
     private int conclude(Output output) {
         boolean ofPartition = named.partition() >= 0;
         if (told == 0 && ofPartition && story.partition() == null) {
-            output.remark("metadata-log.sh: " + story.conclusion());
+            output.remark("tidemark metadata: " + story.conclusion());
             return 1;
         }
         if (output.json()) {

@@ -47,7 +47,7 @@ final class FirstEntry {
         if (!missing.isEmpty()) {
             LOG.warn(
                     "this controller was formatted with --add-scram for {}, but the cluster began without them. Give"
-                            + " the option on every controller of a new cluster; add later users with kafka-configs.sh",
+                            + " the option on every controller of a new cluster; add later users with 'tidemark kafka configs'",
                     missing);
         }
         try {

@@ -48,8 +48,8 @@ public final class NewQuorum {
         public static Beginning read(Path file, String id) throws IOException {
             KeyframeFile keyframe = KeyframeFile.parse(file)
                     .orElseThrow(() -> new IOException(file
-                            + " must be named snapshot.TERM_INDEX, as metadata-log.sh export"
-                            + " DIRECTORY names it: the log continues at the index in the name"));
+                            + " must be named snapshot.TERM_INDEX, as 'tidemark metadata export"
+                            + " DIRECTORY' names it: the log continues at the index in the name"));
             Path digest = KeyframeFile.digestOf(file);
             if (Files.exists(file) && !Files.exists(digest)) {
                 throw new IOException(digest + " is missing; export writes it together with the image");

@@ -136,7 +136,7 @@ class ControllerHealthTest {
                 assertThat(get(node, "/problems").body())
                         .startsWith(
                                 "its directory " + folder + " is gone: the controller runs, but cannot start again.")
-                        .contains("cluster.sh quorum replace 101 (docs/operating/controllers.md)");
+                        .contains("tidemark cluster quorum replace 101 (docs/operating/controllers.md)");
             } finally {
                 Files.move(moved, folder);
             }
@@ -199,7 +199,7 @@ class ControllerHealthTest {
                 .isNull();
         assertThat(ControllerHealth.behind(new Member(2, "", 90, now - 100, now - 12_000), 100, now, acts))
                 .isEqualTo("controller 2 is 10 entries of the metadata log behind and has not caught up for 12 s:"
-                        + " restart it, and replace it if that does not help (scripts/cluster.sh quorum replace 2)");
+                        + " restart it, and replace it if that does not help (tidemark cluster quorum replace 2)");
         assertThat(ControllerHealth.behind(new Member(2, "", 0, now - 100, -1), 100, now, acts))
                 .as("it never caught up in this term")
                 .contains("not caught up for 60 s");

@@ -71,11 +71,11 @@ class MemberPlanTest {
                 "it runs and is no member| 101 102 103  | add 104        | running blank  | node 104 is running, process 77: stop it first",
                 "it is paused            | 101 102 103- | add 103        | paused used    | node 103 is paused, process 77: stop it first",
                 "it was removed          | 101 102 103  | add 104        | stopped removed| from before it was removed: move that",
-                "a stopped member        | 101 102 103- | add 103        | stopped used   | has been a member. To start it: scripts/cluster.sh start 103",
+                "a stopped member        | 101 102 103- | add 103        | stopped used   | has been a member. To start it: tidemark cluster start 103",
                 "a second log is missing | 101 102- 103-| add 103        | stopped blank  | Bring [102] back first",
                 "the same, a new disk    | 101 102- 103-| replace 103 103| stopped blank  | Bring [102] back first",
                 "nor may it be stopped   | 101 102- 103 | replace 103 103| running gone   | Bring [102] back first",
-                "no majority without it  | 102 103      | replace 103 103| running gone   | First add another one: scripts/cluster.sh quorum add N",
+                "no majority without it  | 102 103      | replace 103 103| running gone   | First add another one: tidemark cluster quorum add N",
                 "its disk is not new     | 101 102 103- | replace 103 103| stopped used   | /d is not empty: stop 103 and move",
                 "no such member          | 101 102 103  | replace 999 104| stopped blank  | nothing to replace; members are: 101 102 103",
                 "the new one was removed | 101 102 103  | replace 103 104| stopped removed| from before it was removed: move that"

@@ -138,7 +138,7 @@ class ClusterStoryTest {
     @Test
     void wrongNamesAndTimesAreExplainedWithExamples() {
         assertThat(why("order-0").err())
-                .isEqualToIgnoringNewLines("metadata-log.sh: there is no topic order-0; did you mean orders?");
+                .isEqualToIgnoringNewLines("tidemark metadata: there is no topic order-0; did you mean orders?");
         assertThat(why("inventory").err()).contains("there is no topic inventory; the topics are orders, payments");
         assertThat(why("orders-7").err()).contains("topic orders has no partition 7, only 0 to 1");
         assertThat(why("orders-7").status()).isEqualTo(1);

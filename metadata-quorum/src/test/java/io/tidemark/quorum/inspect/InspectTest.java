@@ -354,11 +354,11 @@ class InspectTest {
                 .endsWith("status 1");
         // Examples repeat the options that were given, and no option is one of the program behind the script.
         assertThat(script("why", "--help", "--node", "102"))
-                .contains("metadata-log.sh --node 102 why --from -5m", "--inventory FILE")
+                .contains("tidemark metadata --node 102 why --from -5m", "--inventory FILE")
                 .doesNotContain("--rpc", "--controller=")
                 .endsWith("status 0");
         assertThat(script("why", "--dir", folder.toString(), "--form", "-5m"))
-                .contains("did you mean --from?", "metadata-log.sh --dir " + folder + " why --from -5m")
+                .contains("did you mean --from?", "tidemark metadata --dir " + folder + " why --from -5m")
                 .endsWith("status 2");
     }
 

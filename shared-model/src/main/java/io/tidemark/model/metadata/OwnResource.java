@@ -89,7 +89,7 @@ public final class OwnResource {
                 lines.add(
                         (lost == 1 ? "partition " : "partitions ") + some + " of " + name + " lost "
                                 + (lost == 1 ? "its" : "their")
-                                + " last complete copy after the deletion, as by 'disk forget'; some or all records may be missing");
+                                + " last complete copy after the deletion, as by 'tidemark disk forget'; some or all records may be missing");
             }
             if (!awaitedBrokers.isEmpty()) {
                 lines.add("a partition of " + name + " has no leader; bring back the brokers " + awaitedBrokers

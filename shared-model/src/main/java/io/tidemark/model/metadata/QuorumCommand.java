@@ -29,7 +29,7 @@ public sealed interface QuorumCommand {
                         "ACLs, SCRAM credentials and quotas need metadata level " + MetadataLevel.ACCESS
                                 + ", but the cluster has level " + level
                                 + "; once all nodes run this version, raise it:"
-                                + " kafka-features.sh upgrade --feature " + MetadataLevel.FEATURE + "="
+                                + " tidemark kafka features upgrade --feature " + MetadataLevel.FEATURE + "="
                                 + MetadataLevel.ACCESS);
             }
             return rows() <= MAX_ROWS
