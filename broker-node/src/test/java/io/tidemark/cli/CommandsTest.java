@@ -329,7 +329,9 @@ class CommandsTest {
     @Test
     void deletedTopicIsRestoredBesideItsNewcomerOrPurged() throws IOException {
         aged("undone");
-        run(0, "topic delete -y undone");
+        assertThat(run(0, "topic delete -y undone").err).contains("'tidemark topic restore undone'");
+        run(0, "topic create erased -c undo.retention.ms=0");
+        assertThat(run(0, "topic delete -y erased").err).doesNotContain("restore");
         aged("undone");
         assertThat(run(0, "topic deleted").out)
                 .containsPattern("undone +\\S+ +\\d+ +\\d+ s ago +23 h 59 min +client tidemark");

@@ -2,7 +2,7 @@ package io.tidemark.model;
 
 import java.util.Locale;
 
-/** Formats sizes and times for people; unknown ones, below 0, as a dash. */
+/** Formats sizes, times and counts for people; unknown sizes and times, below 0, as a dash. */
 public final class Quantities {
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
     private static final int STEP = 1024;
@@ -44,5 +44,10 @@ public final class Quantities {
         return ms >= 10_000
                 ? String.format(Locale.ROOT, "%.1f s", ms / 1_000)
                 : String.format(Locale.ROOT, ms < 9.95 ? "%.1f ms" : "%.0f ms", ms);
+    }
+
+    /** {@code 1 broker}, {@code 9000 partitions}. */
+    public static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
     }
 }

@@ -16,6 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.OperationNotAttemptedException;
@@ -84,6 +86,25 @@ public record OwnCalls(Cluster cluster) {
 
     public void set(String key, Object value) {
         cluster.await(new OwnAdmin(cluster.admin).setForCluster(key, value));
+    }
+
+    /**
+     * Returns the restorable ones among topics that one request has just deleted. The broker that is asked may not know
+     * of that yet, so an empty answer counts only after a second.
+     */
+    public List<DeletedTopic> keptOf(Set<Uuid> ids) throws IOException {
+        long deadline = System.nanoTime() + Duration.ofSeconds(1).toNanos();
+        while (true) {
+            Optional<DeletedTopic[]> all = read(OwnResource.DELETED, DeletedTopic[].class);
+            List<DeletedTopic> kept = all.stream()
+                    .flatMap(Stream::of)
+                    .filter(topic -> ids.contains(Uuid.fromString(topic.id())))
+                    .toList();
+            if (all.isEmpty() || !kept.isEmpty() || System.nanoTime() - deadline > 0) {
+                return kept;
+            }
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
+        }
     }
 
     /** Erases a topic that was deleted a moment ago. The broker that is asked may not know of that yet. */

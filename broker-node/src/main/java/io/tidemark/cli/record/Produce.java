@@ -149,7 +149,7 @@ public final class Produce extends ClientCommand {
         }
         print(
                 Table.object("topic", name, "acknowledged", sent),
-                List.of(Text.count(sent, "record") + " acknowledged by " + name));
+                List.of(Text.count(sent, "record") + " acknowledged in the topic " + name));
     }
 
     private void requireTopic(Cluster cluster) {

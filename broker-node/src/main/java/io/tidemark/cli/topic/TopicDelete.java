@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.Uuid;
@@ -73,6 +74,20 @@ final class TopicDelete extends ClientCommand {
                     purge(cluster, topic);
                 }
             }
+        }
+        if (!purge && !json) {
+            tellHowToRestore(cluster, answers.keySet());
+        }
+    }
+
+    private void tellHowToRestore(Cluster cluster, Set<Uuid> ids) {
+        try {
+            new OwnCalls(cluster)
+                    .keptOf(ids)
+                    .forEach(topic -> terminal.note("'tidemark topic restore " + topic.name() + "' undoes that"));
+        } catch (IOException | KafkaException e) {
+            // The deletion has succeeded, so the command must not fail.
+            terminal.note("'tidemark topic deleted' shows whether that can be undone");
         }
     }
 

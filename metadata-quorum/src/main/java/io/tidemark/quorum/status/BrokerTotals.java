@@ -1,6 +1,7 @@
 package io.tidemark.quorum.status;
 
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.Quantities;
 import io.tidemark.node.HttpProbe;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -87,7 +88,9 @@ final class BrokerTotals {
                         count(of("offlinereplicacount"), "replicas out of service"))
                 .filter(words -> !words.isEmpty())
                 .collect(Collectors.joining(", "));
-        return brokers + " brokers answer and lead " + of("leadercount") + " partitions"
+        return brokers
+                + (brokers == 1 ? " broker answers and leads " : " brokers answer and lead ")
+                + Quantities.count(of("leadercount"), "partition")
                 + (lacking.isEmpty() ? "" : ": " + lacking);
     }
 

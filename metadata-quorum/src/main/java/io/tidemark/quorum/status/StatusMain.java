@@ -2,6 +2,7 @@ package io.tidemark.quorum.status;
 
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.Quantities;
 import io.tidemark.model.codec.Json;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.codec.UnreadableException;
@@ -263,10 +264,10 @@ public final class StatusMain implements Callable<Integer> {
             }
             return;
         }
-        out.println(
-                (problems.isEmpty() ? "healthy: " : "") + status.controllers().size() + " controllers, "
-                        + status.brokers().size() + " brokers, "
-                        + status.partitions().size() + " partitions");
+        out.println((problems.isEmpty() ? "healthy: " : "")
+                + Quantities.count(status.controllers().size(), "controller") + ", "
+                + Quantities.count(status.brokers().size(), "broker") + ", "
+                + Quantities.count(status.partitions().size(), "partition"));
     }
 
     private int rollOrder(ClusterStatus status) {

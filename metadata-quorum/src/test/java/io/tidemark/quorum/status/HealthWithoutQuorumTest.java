@@ -96,7 +96,7 @@ class HealthWithoutQuorumTest {
                     .isEqualTo("the state of the partitions is unknown: the nodes [1, 2] have not reported in time,"
                             + " and may be starting, overloaded or cut off");
             assertThat(totals(slow + ",3@127.0.0.1:" + quick.port()))
-                    .startsWith("1 brokers answer and lead 3 partitions; the nodes [1, 2] have not reported");
+                    .startsWith("1 broker answers and leads 3 partitions; the nodes [1, 2] have not reported");
         }
     }
 

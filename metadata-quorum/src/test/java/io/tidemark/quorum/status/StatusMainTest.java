@@ -61,7 +61,7 @@ class StatusMainTest {
                     List.of(new QuorumCommand.NewTopic("orders", 2, 1, List.of(), Map.of())), false, "me"));
             quorum.converged();
             assertThat(run(quorum, "--health"))
-                    .isEqualTo(new Run(0, "healthy: 3 controllers, 1 brokers, 2 partitions" + System.lineSeparator()));
+                    .isEqualTo(new Run(0, "healthy: 3 controllers, 1 broker, 2 partitions" + System.lineSeparator()));
             stuckBroker(quorum);
             busyBroker(quorum);
             int leader = quorum.leader().nodeId();
