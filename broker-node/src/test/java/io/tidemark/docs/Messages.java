@@ -30,7 +30,7 @@ final class Messages extends TreeScanner<Void, Void> {
             Map.of("OwnCommand.of", "tidemark ", "ClusterCommand.of", "tidemark cluster ");
 
     /** A command ends at a quote or a punctuation mark. One whose name is computed cannot be checked. */
-    private static final Pattern COMMAND = Pattern.compile("(?<![\\w.-])tidemark (?!VALUE)[^'\";:,()|\n]*");
+    private static final Pattern COMMAND = Pattern.compile("(?<![\\w.-])tidemark (?!VALUE)[^'`\";:,()|\n]*");
 
     private final List<String> found = new ArrayList<>();
 

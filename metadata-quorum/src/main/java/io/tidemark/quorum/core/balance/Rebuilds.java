@@ -64,7 +64,7 @@ final class Rebuilds {
                     layout.obstacle(
                             stuck,
                             "cannot be rebuilt on broker " + node.id
-                                    + ": it would fill any disk that is left beyond 85 % or into its reserve; make room there, or bring in a new disk with 'disk format'"));
+                                    + ": it would fill any disk that is left beyond 85 % or into its reserve; make room there, or bring in a new disk with 'tidemark disk format'"));
         }
         return sites;
     }
