@@ -252,6 +252,8 @@ class ArchitectureTest {
         uses("net.quota", "net").check(MAIN);
         uses("net.relay", "net", "net.peer", "security.login").check(MAIN);
         uses("health.charts", with(PARTITIONS, "net", "net.relay")).check(MAIN);
+        uses("latency", "storage.log").check(MAIN);
+        uses("health.latency", "latency", "api", "net.relay", "security.access").check(MAIN);
         uses("health.lag", with(PARTITIONS, "health", "net.relay", "coordinator.group"))
                 .check(MAIN);
         // Both ends of a connection share one transport, and the core's types that it carries.

@@ -17,6 +17,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
@@ -51,6 +53,7 @@ class ConsoleInBrowserTest {
             "brokers/2=Heap in use",
             "brokers/2/partitions=orders-3",
             "brokers/1/settings=Settings",
+            "latency=Latency of reads",
             "history=Last event",
             "access=kafka acls",
             "access/users=user list",
@@ -91,6 +94,7 @@ class ConsoleInBrowserTest {
                 .shows("Everybody may");
         fill();
         tour("healthy", "light");
+        findsTheCauseOfASlowWrite();
         changesATopic();
         textsStayText();
         answersTheThreeQuestions();
@@ -165,6 +169,29 @@ class ConsoleInBrowserTest {
             }
         }
         assertThat(browser.errors()).isEmpty();
+    }
+
+    private void findsTheCauseOfASlowWrite() throws Exception {
+        setQuota(1024.0);
+        cluster.brokers.awaitSameMetadata();
+        try (KafkaProducer<String, String> held = cluster.producer(Map.of("client.id", MARKUP))) {
+            held.send(new ProducerRecord<>(LONGEST, "x".repeat(500_000))).get();
+        }
+        setQuota(null);
+
+        browser.open("")
+                .shows("main cause", "the quota producer_byte_rate=1024")
+                .picture("slow-overview");
+        browser.click("Latency").shows(MARKUP, LONGEST + "-0", "throttle").picture("slow-latency");
+    }
+
+    private void setQuota(Double bytesPerSecond) throws Exception {
+        cluster.admin
+                .alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, MARKUP)),
+                        List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytesPerSecond)))))
+                .all()
+                .get();
     }
 
     private void changesATopic() throws Exception {

@@ -13,6 +13,7 @@ import { Find } from "./views/find.js";
 import { Group } from "./views/group.js";
 import { Groups } from "./views/groups.js";
 import { HistoryPage } from "./views/history.js";
+import { Latency } from "./views/latency.js";
 import { Login } from "./views/login.js";
 import { Overview } from "./views/overview.js";
 import { Topic } from "./views/topic.js";
@@ -27,6 +28,7 @@ const SECTIONS = [
   ["Topics", Topics, Topic],
   ["Groups", Groups, Group],
   ["Brokers", Brokers, Broker],
+  ["Latency", Latency],
   ["History", HistoryPage],
   ["Access", Access, Access],
 ];

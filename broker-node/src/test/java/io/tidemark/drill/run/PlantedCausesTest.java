@@ -131,7 +131,7 @@ class PlantedCausesTest {
 
     @Test
     void slowSync() throws Exception {
-        topic("slow-sync", Map.of("durability", "fsync"), 3, 1);
+        topic("slow-sync", Map.of("flush.messages", "1"), 3, 1);
         disks.set("3", "sync 300");
         write(3, 10);
         disks.delay(3, 0);

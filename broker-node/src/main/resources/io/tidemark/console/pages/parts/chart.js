@@ -152,7 +152,7 @@ const inUnit =
     value == null ? UNKNOWN : number(Number((value * factor).toPrecision(3))) + unit;
 
 const whole = (value) => number(value && Math.round(value));
-const latency = (ms) => (ms >= 1000 ? inUnit(" s", 0.001) : inUnit(" ms"))(ms);
+export const latency = (ms) => (ms >= 1000 ? inUnit(" s", 0.001) : inUnit(" ms"))(ms);
 
 export const TrafficCharts = ({ path, broker }) =>
   h(Charts, {

@@ -8,6 +8,7 @@ import { link } from "../parts/route.js";
 import { UNKNOWN, count, number, rate } from "../parts/words.js";
 import { BrokerCard } from "./brokers.js";
 import { GroupTable, groupLink, lagTime } from "./groups.js";
+import { SlowNotice } from "./latency.js";
 
 function oldestUnread(group, complete) {
   if (!complete) {
@@ -46,6 +47,7 @@ export function Overview() {
             topics ? "all replicas in sync." : ["no topics yet. ", h("a", { href: link(["topics"]) }, "Create one")],
           ),
         h(Problems, { lines: [...problems, ...warnings], linked: true }),
+        operator && h(SlowNotice),
         h(Figures, {
           items: [
             ["Partitions", number(partitions.all), h("a", { href: link(["topics"]) }, `in ${count(topics, "topic")}`)],
