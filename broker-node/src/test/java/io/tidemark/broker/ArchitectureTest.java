@@ -237,11 +237,14 @@ class ArchitectureTest {
                 .check(MAIN);
         uses("partition.loop", with(PARTITIONS)).check(MAIN);
         uses("disks", with(PARTITIONS)).check(MAIN);
+        uses("disks.drive", "disks", "partition.loop", "storage.directory", "storage.log", "storage.disk", "storage.io")
+                .check(MAIN);
+        onlyIn(BROKER + "disks.drive", BROKER + "disks.drive", BROKER + "app").check(MAIN);
         onlyIn(
                         BROKER + "partition.loop",
                         BROKER + "partition.loop",
                         BROKER + "net..",
-                        BROKER + "disks",
+                        BROKER + "disks..",
                         BROKER + "coordinator..",
                         BROKER + "api..",
                         BROKER + "health..",

@@ -6,6 +6,8 @@ import io.tidemark.broker.api.OwnHandlers;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.LinkSettings;
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
+import io.tidemark.broker.disks.drive.DataDrive;
+import io.tidemark.broker.disks.drive.HangingLoops;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.Removal;
@@ -96,8 +98,8 @@ public final class Broker {
         health.watches(secured);
         LinkSettings link = BrokerSettings.link(config, node.clusterId(), rpc, identity);
         this.threads = new BrokerThreads("broker-" + broker.id() + "-");
-        Jobs jobs = new Jobs(broker, threads);
         this.storage = parts.add(new Storage(broker, threads, health.recovery(), health.machine()));
+        Jobs jobs = new Jobs(broker, threads, storage::threadsOf);
         // Tasks that are still running need the index, which the storage closes.
         parts.add(Part.onClose(threads::stop));
         this.quorum = parts.add(new QuorumWiring(broker, link, storage, threads, new AsMember()));
@@ -116,9 +118,13 @@ public final class Broker {
                 health,
                 storage.worthWarmingUp(),
                 () -> killed || interference.silent()));
-        storage.afterWatch(new HangingLoops(broker, storage.drives(), partitions, heartbeats, network.server())::look);
+        HangingLoops hangs = new HangingLoops(storage.drives(), partitions, hanging -> {
+            heartbeats.hanging(hanging);
+            network.server().turnClientsAway(hanging);
+        });
+        storage.afterWatch(hangs::look);
         DiskWiring disks = parts.add(new DiskWiring(broker, storage, threads, quorum, partitions));
-        parts.add(new Upkeep(broker, threads, jobs, storage.drives(), loops, health.clocks()));
+        parts.add(new Upkeep(broker, threads, jobs, storage, loops, health.clocks()));
         CoordinatorWiring coordinators =
                 parts.add(new CoordinatorWiring(broker, loops, quorum.link(), network, access));
         ConnectionLimits limits = parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
@@ -127,7 +133,8 @@ public final class Broker {
         parts.add(new TelemetryWiring(broker));
         LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
         FigureWiring figures = parts.add(new FigureWiring(broker, partitions, coordinators, network));
-        parts.add(new ChartWiring(broker, storage.drives(), network.relay("charts", partitions), figures::measure));
+        parts.add(
+                new ChartWiring(broker, storage.drives().all(), network.relay("charts", partitions), figures::measure));
         parts.add(new PageWiring(
                 broker, partitions, coordinators.watch(), coordinators.shares().watch(), latency));
         this.console = parts.add(new ConsoleWiring(
@@ -194,7 +201,7 @@ public final class Broker {
 
     /** Keeps room for the next start on each disk; see {@link DiskReserve}. */
     void keepReserves() {
-        storage.drives().forEach(DataDrive::keepReserve);
+        storage.drives().all().forEach(DataDrive::keepReserve);
     }
 
     /** Returns the endpoints that this broker advertises to clients. */

@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.tidemark.broker.disks.drive.DataDrive;
 import io.tidemark.broker.health.charts.ChartCopies;
 import io.tidemark.broker.health.charts.ChartFile;
 import io.tidemark.broker.health.charts.Charts;
@@ -101,7 +102,7 @@ final class ChartWiring implements Part {
     private void store() {
         try {
             for (DataDrive drive : drives) {
-                if (drive.serving() != null && file.store(drive.path(), drive.room)) {
+                if (drive.serving() != null && file.store(drive.path(), drive.room())) {
                     failing = false;
                     return;
                 }

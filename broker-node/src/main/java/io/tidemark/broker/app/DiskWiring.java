@@ -5,6 +5,7 @@ import io.tidemark.broker.api.admin.DescribeLogDirsHandler;
 import io.tidemark.broker.api.admin.DiskRequests;
 import io.tidemark.broker.disks.DiskKeeper;
 import io.tidemark.broker.disks.DiskOrders;
+import io.tidemark.broker.disks.drive.DataDrive;
 import io.tidemark.broker.health.DriveHealth;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.LogDirectory;
@@ -32,7 +33,7 @@ final class DiskWiring implements Part {
     DiskWiring(
             BrokerContext broker, Storage storage, BrokerThreads threads, QuorumWiring quorum, Partitions partitions) {
         this.broker = broker;
-        this.drives = storage.drives();
+        this.drives = storage.drives().all();
         this.threads = threads;
         this.partitions = partitions;
         this.keeper = new DiskKeeper(
@@ -80,7 +81,7 @@ final class DiskWiring implements Part {
         }
         for (DataDrive drive : drives) {
             LogDirectory last = drive.directory();
-            if (last != null && last.failed() && drive.room.explains(last.failure())) {
+            if (last != null && last.failed() && drive.room().explains(last.failure())) {
                 // The drives open one after the other, because a second command is refused while the first runs.
                 reopening = reopening
                         .thenCompose(nothing -> orders.online(drive.path().toString(), false))

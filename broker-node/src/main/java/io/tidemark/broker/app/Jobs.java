@@ -1,8 +1,12 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.app.UpkeepJob.Work;
+import io.tidemark.broker.disks.drive.DataDrive;
+import io.tidemark.broker.disks.drive.DriveLifecycle;
+import io.tidemark.broker.disks.drive.OpenDirectory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Collects the periodic jobs of a broker's parts, and schedules them once the broker has its metadata. Jobs share one
@@ -14,9 +18,11 @@ final class Jobs {
 
     private final BrokerContext broker;
     private final BrokerThreads threads;
+    private final Function<DataDrive, BrokerThreads> diskThreads;
     private final List<Planned> planned = new ArrayList<>();
 
-    Jobs(BrokerContext broker, BrokerThreads threads) {
+    Jobs(BrokerContext broker, BrokerThreads threads, Function<DataDrive, BrokerThreads> diskThreads) {
+        this.diskThreads = diskThreads;
         this.threads = threads;
         this.broker = broker;
     }
@@ -35,15 +41,18 @@ final class Jobs {
         planned.add(new Planned(threads, intervalMs, intervalMs, job));
     }
 
-    /** Adds a job that writes to one directory; see {@link DataDrive#writing}. */
-    void writeEvery(DataDrive drive, long intervalMs, String purpose, DataDrive.Use work) {
+    /** Adds a job that writes to one directory; see {@link DataDrive#write}. */
+    void writeEvery(DataDrive drive, long intervalMs, String purpose, DriveLifecycle.Use<OpenDirectory> work) {
         planned.add(new Planned(
-                drive.threads, intervalMs, intervalMs, UpkeepJob.of(purpose, drive.writing(purpose, work))));
+                diskThreads.apply(drive),
+                intervalMs,
+                intervalMs,
+                UpkeepJob.of(purpose, () -> drive.write(purpose, work))));
     }
 
     /** Adds a job that only reads one directory. It first runs at the start, and pauses while the drive is offline. */
     void lookEvery(DataDrive drive, long intervalMs, String purpose, Work work) {
-        planned.add(new Planned(drive.threads, 0, intervalMs, UpkeepJob.of(purpose, () -> {
+        planned.add(new Planned(diskThreads.apply(drive), 0, intervalMs, UpkeepJob.of(purpose, () -> {
             if (drive.serving() != null) {
                 drive.open().gate.run(work::run);
             }

@@ -4,6 +4,9 @@ import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.api.records.RecordApis;
 import io.tidemark.broker.controllers.AlterPartitionSender;
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.disks.drive.AssignedLogs;
+import io.tidemark.broker.disks.drive.DataDrive;
+import io.tidemark.broker.disks.drive.OpenDirectory;
 import io.tidemark.broker.health.BrokerMetrics;
 import io.tidemark.broker.health.FollowerLag;
 import io.tidemark.broker.health.LagTrend;
@@ -132,7 +135,7 @@ final class LoopWiring implements Part {
         health.add(
                 "/problems", new ProblemsPage(broker.id(), publisher::image, partitions, quorum.failures()::keepsRole));
 
-        for (DataDrive drive : storage.drives()) {
+        for (DataDrive drive : storage.drives().all()) {
             registry.jobs()
                     .writeEvery(
                             drive,
@@ -165,7 +168,7 @@ final class LoopWiring implements Part {
         if (storage.directories().only() == null) {
             return;
         }
-        AssignedLogs assigned = storage.drives().get(0).open().assigned();
+        AssignedLogs assigned = storage.drives().all().get(0).open().assigned();
         Removal ofOwn = quorum.history().unknownTopics();
         publisher.removeStrays(host -> host.sizeInBytes() == 0 || assigned.had(host.id()) ? ofOwn : Removal.SET_ASIDE);
     }
@@ -178,7 +181,7 @@ final class LoopWiring implements Part {
     /** Gives up waiting for logs when no further log is closed. */
     @Override
     public void closeInOrder(Shutdown shutdown) throws IOException {
-        storage.lastWrite(STORE_MARKS, this::storeHighWatermarks);
+        storage.drives().lastWrite(STORE_MARKS, this::storeHighWatermarks);
         // A disk that hangs must fail first, so that the others still count as clean.
         long hangMs =
                 broker.config().disks().several() ? broker.config().disks().failureTimeoutMs() : 0;

@@ -81,7 +81,7 @@ final class QuorumWiring implements Part {
         QuorumCommand.RegisterBroker registration = registration();
         long epoch = BrokerRegistration.register(link, registration.at(level), broker.stopping());
         // Must happen before any record is acknowledged under this epoch.
-        storage.judged(epoch);
+        storage.drives().judged(epoch);
         member.registered(epoch);
         LOG.info("registered with broker epoch {}", epoch);
         link.follow(feed);

@@ -1,30 +1,29 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.disks.Drive;
+import io.tidemark.broker.disks.drive.DataDrive;
+import io.tidemark.broker.disks.drive.DataDrives;
+import io.tidemark.broker.disks.drive.DriveLifecycle;
+import io.tidemark.broker.disks.drive.DrivePorts;
+import io.tidemark.broker.disks.drive.OneDrive;
+import io.tidemark.broker.disks.drive.OpenDirectory;
+import io.tidemark.broker.disks.drive.SeveralDrives;
 import io.tidemark.broker.health.RecoveryProgress;
 import io.tidemark.broker.health.SlowMachine;
-import io.tidemark.broker.storage.directory.BrokenMoves;
-import io.tidemark.broker.storage.directory.CopyAccounts;
-import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.directory.LogDirectories;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.RecentHighWatermarks;
-import io.tidemark.broker.storage.directory.SpareFolder;
+import io.tidemark.broker.storage.disk.RealDisk;
+import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.DiskReport;
-import io.tidemark.node.DirectoryException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,19 +31,16 @@ import org.slf4j.LoggerFactory;
 final class Storage implements Part {
     private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
     private static final long CHECKPOINT_LOGS_MS = 60_000;
-    /** New metadata waits this long for a slow disk, if another one has stored its position. */
-    private static final long SLOW_DISK_MS = 500;
 
     private final BrokerContext broker;
-    private final List<DataDrive> drives = new ArrayList<>();
-    private final boolean several;
+    private final DataDrives drives;
+    /** The threads of each directory. The only directory of a broker shares the broker's. */
+    private final Map<Path, BrokerThreads> diskThreads = new HashMap<>();
     /** Looks for calls that hang. It ends last, because the shutdown writes too. */
     private final BrokerThreads watch;
 
     private final LogDirectories directories;
     private final KnownMetadata known;
-    /** The last write of {@link #known} to each drive. */
-    private final Map<DataDrive, CompletableFuture<Void>> knownWrites = new HashMap<>();
 
     private volatile Runnable afterWatch = () -> {};
 
@@ -52,114 +48,70 @@ final class Storage implements Part {
     Storage(BrokerContext broker, BrokerThreads threads, RecoveryProgress progress, SlowMachine machine)
             throws IOException {
         this.broker = broker;
-        this.several = broker.config().disks().several();
-        CopyAccounts copies = new CopyAccounts();
-        for (Path path : broker.config().disks().directories()) {
-            drives.add(
-                    new DataDrive(broker, path, several ? threads.forDisk(drives.size()) : threads, machine, copies));
-        }
         this.watch = new BrokerThreads("broker-" + broker.id() + "-disk-watch-");
-        if (several) {
-            watch.punctually(DataDrive.WATCH_MS, UpkeepJob.of("watch the disks", () -> {
-                drives.forEach(DataDrive::watch);
-                afterWatch.run();
-            }));
-        }
+        DrivePorts ports = ports(broker, machine);
+        boolean several = ports.config().several();
+        this.drives = several
+                ? watchedDrives(ports, threads)
+                : new OneDrive(ports, assign(broker.config().directory(), threads));
         try {
-            this.known = KnownMetadata.newest(open(progress), this::onAllDisks);
+            List<KnownMetadata> positions = new CopyOnWriteArrayList<>();
+            drives.open(
+                    new OpenDirectory.Progress(progress::found, progress::oneRecovered),
+                    path -> positions.add(KnownMetadata.read(path)));
+            this.known = KnownMetadata.newest(positions, write -> drives.writeToAll(write::to));
         } catch (IOException | RuntimeException e) {
             threads.stop();
             close();
             throw e;
         }
         this.directories = new LogDirectories(
-                drives.stream().map(Drive::directory).filter(Objects::nonNull).toList(), several);
+                drives.all().stream()
+                        .map(Drive::directory)
+                        .filter(Objects::nonNull)
+                        .toList(),
+                several);
     }
 
-    private List<KnownMetadata> open(RecoveryProgress progress) throws IOException {
-        List<SpareFolder> spare = new CopyOnWriteArrayList<>();
-        List<KnownMetadata> positions = new CopyOnWriteArrayList<>();
-        onEach(drive -> use -> spare.addAll(drive.attach(use)));
-        Map<String, Path> ids = new HashMap<>();
-        for (DataDrive drive : usable()) {
-            Path other = ids.put(drive.open().id(), drive.path());
-            if (other != null) {
-                throw new DirectoryException(other + " and " + drive.path()
-                        + " have the same directory.id; is one a copy? Take it out of log.dirs");
-            }
-        }
-        onEach(drive -> use -> {
-            drive.recover(use, new BrokenMoves(List.copyOf(spare), false), progress);
-            positions.add(use.gate.get(() -> KnownMetadata.read(drive.path())));
-            drive.serve(use);
-        });
-        return positions;
+    private static DrivePorts ports(BrokerContext broker, SlowMachine machine) {
+        BrokerConfig config = broker.config();
+        return new DrivePorts(
+                broker.id(),
+                config.disks(),
+                BrokerSettings.topicDefaults(config).log(),
+                config.log().reserveBytes(),
+                config.security(),
+                broker.node(),
+                broker.sharesNode(),
+                () -> new RealDisk(machine::wrote, machine::synced),
+                broker.epoch(),
+                broker.stopping(),
+                broker.fatal());
     }
 
-    private List<DataDrive> usable() {
-        return drives.stream().filter(DataDrive::usable).toList();
+    private DataDrives watchedDrives(DrivePorts ports, BrokerThreads threads) {
+        List<Path> paths = ports.config().directories();
+        SeveralDrives several = new SeveralDrives(ports, path -> assign(path, threads.forDisk(paths.indexOf(path))));
+        watch.punctually(DriveLifecycle.WATCH_MS, UpkeepJob.of("watch the disks", () -> {
+            several.watch();
+            afterWatch.run();
+        }));
+        return several;
     }
 
-    /** Runs a step on all drives at once. Throws IOException if none is left. */
-    private void onEach(Function<DataDrive, DataDrive.Use> step) throws IOException {
-        if (!several) {
-            step.apply(drives.get(0)).of(drives.get(0).open());
-            return;
-        }
-        for (CompletableFuture<Void> done :
-                usable().stream().map(drive -> drive.step(step.apply(drive))).toList()) {
-            if (done.handle((nothing, failure) -> failure).join() instanceof DirectoryException foreign) {
-                throw foreign;
-            }
-        }
-        requireOne();
+    private DataDrive.Pools assign(Path directory, BrokerThreads threads) {
+        diskThreads.put(directory, threads);
+        return new DataDrive.Pools(threads.workers(), threads::impatient);
     }
 
-    private void requireOne() throws IOException {
-        if (usable().isEmpty()) {
-            throw new IOException(drives.stream()
-                    .map(drive -> drive.path() + ": " + drive.problem())
-                    .collect(Collectors.joining("; ", "no data directory is left. ", "")));
-        }
-    }
-
-    /** Any directory may be the only one that the next start can read. One call at a time. */
-    private void onAllDisks(KnownMetadata.Write write) throws IOException {
-        if (!several) {
-            write.to(drives.get(0).path());
-            return;
-        }
-        List<CompletableFuture<Void>> all = new ArrayList<>();
-        List<CompletableFuture<Void>> prompt = new ArrayList<>();
-        CompletableFuture<Void> any = new CompletableFuture<>();
-        for (DataDrive drive :
-                drives.stream().filter(one -> one.serving() != null).toList()) {
-            CompletableFuture<Void> before = knownWrites.getOrDefault(drive, CompletableFuture.completedFuture(null));
-            boolean late = !before.isDone();
-            CompletableFuture<Void> done = before.thenCompose(nothing -> drive.step(use -> {
-                        drive.requireMounted(use);
-                        use.gate.run(() -> write.to(drive.path()));
-                    }))
-                    .thenRun(() -> any.complete(null))
-                    .exceptionally(failure -> null);
-            knownWrites.put(drive, done);
-            all.add(done);
-            if (!late) {
-                prompt.add(done);
-            }
-        }
-        CompletableFuture.anyOf(any, CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)))
-                .join();
-        CompletableFuture.allOf(prompt.toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, SLOW_DISK_MS, TimeUnit.MILLISECONDS)
-                .join();
-        requireOne();
+    BrokerThreads threadsOf(Drive drive) {
+        return diskThreads.get(drive.path());
     }
 
     @Override
     public void register(Registry registry) {
         Jobs jobs = registry.jobs();
-        for (DataDrive drive : drives) {
+        for (DataDrive drive : drives.all()) {
             jobs.writeEvery(
                     drive, RecentHighWatermarks.STORE_EVERY_MS, "note the recent high watermarks", this::storeRecent);
             jobs.writeEvery(
@@ -187,14 +139,14 @@ final class Storage implements Part {
     @Override
     public void closeInOrder(Shutdown shutdown) throws IOException {
         // The loops have ended.
-        drives.forEach(drive -> drive.onFailure(() -> {}));
+        drives.all().forEach(drive -> drive.onFailure(() -> {}));
         try {
             if (shutdown.clean()) {
                 known.keep();
-                drives.forEach(drive -> drive.threads.stop());
-                lastWrite("mark the shutdown as clean", this::markClean);
+                drives.all().forEach(drive -> threadsOf(drive).stop());
+                drives.lastWrite("mark the shutdown as clean", this::markClean);
             }
-            if (shutdown.clean() && drives.stream().anyMatch(drive -> drive.serving() != null)) {
+            if (shutdown.clean() && drives.all().stream().anyMatch(drive -> drive.serving() != null)) {
                 LOG.info("shut down cleanly");
             } else {
                 LOG.warn("shut down, but not cleanly: the next start recovers the logs");
@@ -211,28 +163,16 @@ final class Storage implements Part {
         }
     }
 
-    /** Runs a write of the shutdown on all drives at once, and waits for those that do not fail. */
-    void lastWrite(String purpose, DataDrive.Use work) throws IOException {
-        if (several) {
-            drives.stream()
-                    .map(drive -> drive.lastWrite(purpose, work))
-                    .toList()
-                    .forEach(CompletableFuture::join);
-        } else if (drives.get(0).serving() != null) {
-            work.of(drives.get(0).open());
-        }
-    }
-
     @Override
     public void close() {
-        drives.forEach(drive -> {
-            drive.threads.stop();
+        drives.all().forEach(drive -> {
+            threadsOf(drive).stop();
             drive.close();
         });
         watch.stop();
     }
 
-    List<DataDrive> drives() {
+    DataDrives drives() {
         return drives;
     }
 
@@ -259,16 +199,11 @@ final class Storage implements Part {
 
     /** Returns the directories as the start has found them. A directory that has failed since is reported afterwards. */
     DiskReport.All found() {
-        List<DiskReport> found = drives.stream()
+        List<DiskReport> found = drives.all().stream()
                 .map(Drive::directory)
                 .filter(Objects::nonNull)
                 .map(LogDirectory::found)
                 .toList();
-        return new DiskReport.All(found, found.size() == drives.size());
-    }
-
-    /** {@link DataDirectory#judged}. */
-    void judged(long brokerEpoch) throws IOException {
-        onEach(drive -> use -> use.judged(brokerEpoch));
+        return new DiskReport.All(found, found.size() == drives.all().size());
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.broker.disks.drive.DataDrive;
 import io.tidemark.broker.health.CleanerMetrics;
 import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.DiskPressure;
@@ -27,6 +28,7 @@ final class Upkeep implements Part {
     private final BrokerContext broker;
     private final BrokerThreads threads;
     private final Jobs jobs;
+    private final Storage storage;
     private final List<DataDrive> drives;
     private final Partitions partitions;
     private final AllHosts hosts;
@@ -39,20 +41,26 @@ final class Upkeep implements Part {
             BrokerContext broker,
             BrokerThreads threads,
             Jobs jobs,
-            List<DataDrive> drives,
+            Storage storage,
             LoopWiring loops,
             ClockWatch clocks) {
         this.broker = broker;
         this.threads = threads;
         this.jobs = jobs;
-        this.drives = drives;
+        this.storage = storage;
+        this.drives = storage.drives().all();
         this.partitions = loops.partitions();
         this.hosts = loops.hosts();
         this.clocks = clocks;
         this.cleaners = Maps.toMap(
                 drives,
                 drive -> new CleanerThread(
-                        broker.config(), drive.threads, partitions, drive.room, broker.image(), broker.fatal()));
+                        broker.config(),
+                        storage.threadsOf(drive),
+                        partitions,
+                        drive.room(),
+                        broker.image(),
+                        broker.fatal()));
     }
 
     @Override
@@ -80,7 +88,7 @@ final class Upkeep implements Part {
                     drive,
                     DiskWatch.LOOK_MS,
                     "measure the free disk space",
-                    new DiskWatch(drive.room, drive.path(), pressure, this::applyRetention)::look);
+                    new DiskWatch(drive.room(), drive.path(), pressure, this::applyRetention)::look);
         }
         jobs.every(config.log().producerIdExpirationCheckIntervalMs(), "expire producer ids", this::expireProducers);
     }
@@ -94,7 +102,7 @@ final class Upkeep implements Part {
     @Override
     public void close() {
         threads.stopPeriodicWork();
-        drives.forEach(drive -> drive.threads.stopPeriodicWork());
+        drives.forEach(drive -> storage.threadsOf(drive).stopPeriodicWork());
         cleaners.values().forEach(CleanerThread::stop);
     }
 

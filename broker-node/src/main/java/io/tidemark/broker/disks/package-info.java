@@ -1,7 +1,7 @@
 /**
  * Keeps the data directories of a broker and the metadata about them in step: failures, returns and moves (D5 to D11).
  * {@link io.tidemark.broker.disks.DiskKeeper} is the entry. Nothing here blocks or owns a thread, so the simulation
- * runs it.
+ * runs it. The subpackage {@code drive} opens and closes the directories, and depends on this package.
  *
  * <p>Six nested types hold one entry of {@code log.dirs}. Each has a reference to the next:
  *
@@ -21,8 +21,9 @@
  *   LogStore                 |============|                                  |===============|
  *   DataDirectory           |=============|.........|                       |================|
  *   Disk              |===================|.........|           |============================|
+ *   DrivePhase      OPENING  ONLINE       FAILED    CLOSED    OPENING        ONLINE
  *
- *   === in use      ... refuses new calls, and waits for those in progress
+ *   === in use      ... refuses new calls, and waits for those in progress; then CLOSING
  * </pre>
  *
  * <p>Only the {@code DataDrive} outlasts a failure: a disk that returns gets new instances of the other five (D7).

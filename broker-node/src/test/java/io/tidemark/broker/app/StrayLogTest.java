@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.disks.drive.AssignedLogs;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;

@@ -1,10 +1,9 @@
-package io.tidemark.broker.app;
+package io.tidemark.broker.disks.drive;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.tidemark.broker.health.RecoveryProgress;
-import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.broker.storage.directory.BrokenMoves;
 import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.SpareFolder;
 import io.tidemark.broker.storage.directory.SyncNotes;
@@ -15,12 +14,8 @@ import io.tidemark.broker.storage.io.Boot;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.DiskGuard;
 import io.tidemark.broker.storage.io.Gate;
-import io.tidemark.broker.storage.io.GuardedDisk;
 import io.tidemark.broker.storage.io.OffsetIndex;
-import io.tidemark.broker.storage.io.RoutedIndex;
-import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.model.metadata.QuorumCommand;
-import io.tidemark.node.DirectoryException;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Threads;
 import java.io.IOException;
@@ -33,62 +28,96 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * One opening of a data directory on a real disk: recovers its logs, and holds its lock, index and files until it is
  * closed. {@link DataDrive} creates a new one for each attempt, so that late work from before a failure cannot touch
- * the recovered logs (D7).
+ * the recovered logs (D7). This class alone serves a broker's only directory; {@link GuardedDirectory} extends it for
+ * one of several.
  */
-final class OpenDirectory {
-    private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
+public class OpenDirectory implements Opening {
+    /** Has the released name, by which operators find and filter the lines of a recovery. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.tidemark.broker.app.Storage");
+
     private static final String INDEX = "index";
     /** The most logs that one line names. */
     private static final int NAMED = 10;
 
-    final DiskGuard guard;
-    /** The {@link #guard}, or an open gate for the only directory of a broker, whose failure ends the process. */
-    final Gate gate;
+    /**
+     * Receives the progress of a recovery, on any thread.
+     *
+     * @param found receives the number of logs, once for each directory
+     */
+    public record Progress(IntConsumer found, Runnable oneRecovered) {
+        static final Progress NONE = new Progress(logs -> {}, () -> {});
+    }
 
-    private final BrokerContext broker;
-    private final Path root;
-    private final LogSettings settings;
-    private NodeDirectory node;
+    /** Every call to the disk must pass it: the {@link #guard}, or an open gate for the only directory of a broker. */
+    public final Gate gate;
+
+    final DiskGuard guard;
+    final DrivePorts ports;
+    final Path root;
+    /** Holds the lock; null until {@link #attach} has taken it. */
+    NodeDirectory node;
+    /** Null until {@link #attach} has succeeded. */
+    Disk disk;
+
     private Boot boot;
     private SyncNotes notes;
-    private Disk disk;
     private OffsetIndex index;
     private AssignedLogs assigned;
     private volatile LogDirectory directory;
 
-    OpenDirectory(BrokerContext broker, Path root) {
-        this.broker = broker;
+    OpenDirectory(DrivePorts ports, Path root) {
+        this(ports, root, new DiskGuard(root), Gate.OPEN);
+    }
+
+    OpenDirectory(DrivePorts ports, Path root, DiskGuard guard, Gate gate) {
+        this.ports = ports;
         this.root = root;
-        this.settings = BrokerSettings.topicDefaults(broker.config()).log();
-        this.guard = new DiskGuard(root);
-        this.gate = several() ? guard : Gate.OPEN;
+        this.guard = guard;
+        this.gate = gate;
     }
 
-    private boolean several() {
-        return broker.config().disks().several();
+    /** Returns the disk as the logs use it. */
+    Disk guarded(Disk plain) {
+        return plain;
     }
 
-    /** Blocking: takes the lock, and returns the spare folders. */
-    List<SpareFolder> attach(Gate.Query<NodeDirectory> lock, SlowMachine machine) throws IOException {
+    /** Returns the index as the logs use it. */
+    OffsetIndex guarded(OffsetIndex plain) {
+        return plain;
+    }
+
+    /** Blocking: measures the free space before the recovery, if replicas are placed by it. */
+    void measure(DiskRoom room) throws IOException {}
+
+    /** Blocking: throws if the directory is one of several, and its disk is not mounted. */
+    void requireMounted() throws IOException {}
+
+    /** Returns the beginning of a log line about this directory. */
+    String logPrefix() {
+        return "";
+    }
+
+    /** Blocking: takes the lock, and returns the spare folders that moves between several directories have left. */
+    List<SpareFolder> attach(Gate.Query<NodeDirectory> lock) throws IOException {
         gate.run(() -> {
             node = lock.get();
-            if (node != broker.node()) {
-                node.restrict(broker.config().security());
+            if (node != ports.node()) {
+                node.restrict(ports.security());
             }
             boot = BootEvidence.of(root);
             // The tiny writes of the notes must not count as the speed of the disk.
             notes = new SyncNotes(new RealDisk(), root, boot);
-            Disk real = new RealDisk(machine::wrote, machine::synced);
-            Disk noted = notes.watch(real, several() ? new GuardedDisk(real, guard) : real);
-            disk = several() ? new GuardedDisk(noted, guard) : noted;
+            Disk real = ports.timedDisk().get();
+            disk = guarded(notes.watch(real, guarded(real)));
         });
-        return several() ? SpareFolder.list(disk, root) : List.of();
+        return List.of();
     }
 
     String id() {
@@ -96,17 +125,11 @@ final class OpenDirectory {
     }
 
     /** Blocking: recovers all logs, several at a time. */
-    void recover(BrokenMoves moves, RecoveryProgress progress, Function<DataDirectory, LogDirectory> wrap)
-            throws IOException {
+    void recover(BrokenMoves moves, Progress progress, Function<DataDirectory, LogDirectory> wrap) throws IOException {
         long start = System.nanoTime();
         gate.run(() -> index = RocksDbIndex.open(new RealDisk(), root.resolve(INDEX)));
         DataDirectory files = DataDirectory.open(
-                disk,
-                root,
-                several() ? new RoutedIndex(guard, () -> index) : index,
-                boot,
-                UUID.randomUUID().toString(),
-                moves);
+                disk, root, guarded(index), boot, UUID.randomUUID().toString(), moves);
         for (Path unknown : files.unidentified()) {
             LOG.warn(
                     "{} does not name its topic (partition.metadata is missing or damaged); if this broker still has"
@@ -118,12 +141,14 @@ final class OpenDirectory {
         assigned = gate.get(() -> new AssignedLogs(root, files.checkpointed()));
         LogDirectory opened = wrap.apply(files);
         opened.recovered(
-                broker.id(), recoverAll(files, progress), settings.disk().synced());
+                ports.brokerId(),
+                recoverAll(files, progress),
+                ports.logs().disk().synced());
         directory = opened;
         List<QuorumCommand.LogRef> doubted = files.state().doubted();
         LOG.info(
                 "{}recovered {} logs in {} ms after {}{}",
-                several() ? root + ": " : "",
+                logPrefix(),
                 files.logs().size(),
                 (System.nanoTime() - start) / 1_000_000,
                 files.cleanBrokerEpoch().isPresent()
@@ -143,7 +168,7 @@ final class OpenDirectory {
         return more <= 0 ? logs.toString() : logs.subList(0, NAMED) + " and " + more + " more";
     }
 
-    private List<LogDirectory.Recovered> recoverAll(DataDirectory files, RecoveryProgress progress) throws IOException {
+    private List<LogDirectory.Recovered> recoverAll(DataDirectory files, Progress progress) throws IOException {
         ExecutorService pool = Executors.newFixedThreadPool(
                 Math.max(2, Runtime.getRuntime().availableProcessors()), Threads.numberedDaemons("recovery"));
         try {
@@ -152,12 +177,12 @@ final class OpenDirectory {
                 futures.add(pool.submit(() -> {
                     boolean own = assigned.had(found.id());
                     LogDirectory.Recovered log =
-                            new LogDirectory.Recovered(found, files.openLog(found, settings, own), own);
-                    progress.oneRecovered();
+                            new LogDirectory.Recovered(found, files.openLog(found, ports.logs(), own), own);
+                    progress.oneRecovered.run();
                     return log;
                 }));
             }
-            progress.found(futures.size());
+            progress.found.accept(futures.size());
             List<LogDirectory.Recovered> recovered = new ArrayList<>();
             for (Future<LogDirectory.Recovered> future : futures) {
                 recovered.add(Uninterruptibles.getUninterruptibly(future));
@@ -170,25 +195,32 @@ final class OpenDirectory {
         }
     }
 
-    /** Null until the logs are recovered. */
-    LogDirectory directory() {
+    @Override
+    public LogDirectory directory() {
         return directory;
     }
 
-    AssignedLogs assigned() {
+    public AssignedLogs assigned() {
         return assigned;
     }
 
     /** Blocking: stores the broker epoch in the directory; see {@link DataDirectory#judged}. */
     void judged(long brokerEpoch) throws IOException {
-        if (several()) {
-            gate.run(node::markAsOneOfSeveral);
-        }
-        directory.files().judged(brokerEpoch, settings.disk().synced());
+        directory.files().judged(brokerEpoch, ports.logs().disk().synced());
     }
 
-    /** Blocking: stores nothing, and frees all that would keep the disk from being unmounted. */
-    synchronized void close() {
+    @Override
+    public void refuseCalls() {
+        guard.shut();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return guard.isIdle();
+    }
+
+    @Override
+    public synchronized void close() {
         guard.shut();
         if (notes != null) {
             notes.close();
@@ -197,16 +229,6 @@ final class OpenDirectory {
             directory.files().close();
         } else if (index != null) {
             index.close();
-        }
-        if (disk instanceof GuardedDisk guarded) {
-            guarded.closeFiles();
-        }
-        if (node != null && several() && !(node == broker.node() && broker.sharesNode())) {
-            try {
-                node.close();
-            } catch (DirectoryException e) {
-                LOG.debug("the lock of {} went with its descriptor", root, e);
-            }
         }
     }
 }

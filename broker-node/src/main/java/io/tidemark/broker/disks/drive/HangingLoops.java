@@ -1,11 +1,11 @@
-package io.tidemark.broker.app;
+package io.tidemark.broker.disks.drive;
 
-import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.config.DiskConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,42 +15,37 @@ import org.slf4j.LoggerFactory;
  * leaders only after their own timeout. A hang that lasts for the failure timeout ends the broker. Called on the thread
  * that watches the disks.
  */
-final class HangingLoops {
+public final class HangingLoops {
     private static final Logger LOG = LoggerFactory.getLogger(HangingLoops.class);
 
     /** Leaves the controllers time to move the leaders within 2 s. */
     private static final long FENCE_AFTER_MS = 1_300;
 
-    private final BrokerContext broker;
+    private final DrivePorts ports;
     private final List<DataDrive> drives;
     private final Partitions partitions;
-    private final Heartbeats heartbeats;
-    private final NetServer server;
+    private final Consumer<Boolean> withdraw;
+    /** The last value that {@link #withdraw} has received. */
     private boolean hanging;
 
-    HangingLoops(
-            BrokerContext broker,
-            List<DataDrive> drives,
-            Partitions partitions,
-            Heartbeats heartbeats,
-            NetServer server) {
-        this.broker = broker;
-        this.drives = drives;
+    /** @param withdraw receives true to have the broker fenced and its clients refused, and false to undo both */
+    public HangingLoops(DataDrives drives, Partitions partitions, Consumer<Boolean> withdraw) {
+        this.ports = drives.ports;
+        this.drives = drives.all();
         this.partitions = partitions;
-        this.heartbeats = heartbeats;
-        this.server = server;
+        this.withdraw = withdraw;
     }
 
-    void look() {
-        holdingALoopFor(broker.config().disks().failureTimeoutMs())
-                .ifPresent(path -> broker.fatal()
+    /** Call this after each {@link SeveralDrives#watch}. */
+    public void look() {
+        holdingALoopFor(ports.config().failureTimeoutMs())
+                .ifPresent(path -> ports.fatal()
                         .accept("an event loop hangs in the data directory " + path + " for "
                                 + DiskConfig.FAILURE_TIMEOUT));
         Optional<Path> holding = holdingALoopFor(FENCE_AFTER_MS);
         if (hanging != holding.isPresent()) {
             hanging = holding.isPresent();
-            heartbeats.hanging(hanging);
-            server.turnClientsAway(hanging);
+            withdraw.accept(hanging);
             holding.ifPresentOrElse(
                     path -> LOG.warn(
                             "an event loop hangs in the data directory {}, so this broker asks to be fenced"

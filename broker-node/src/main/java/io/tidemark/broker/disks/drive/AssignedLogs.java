@@ -1,4 +1,4 @@
-package io.tidemark.broker.app;
+package io.tidemark.broker.disks.drive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
  * their logs may be deleted at a start: any other one was put there by hand, as from a backup. The checkpoints alone
  * cannot tell, because they have no topic ids.
  */
-final class AssignedLogs {
-    static final String FILE = "assigned.logs";
+public final class AssignedLogs {
+    public static final String FILE = "assigned.logs";
 
     private final Path file;
     /** The logs that were found at the opening and that the broker's last run had too. Never changes afterwards. */
@@ -43,12 +43,12 @@ final class AssignedLogs {
     }
 
     /** True if the last run had this log. May be called on any thread. */
-    boolean had(PartitionId id) {
+    public boolean had(PartitionId id) {
         return own.contains(id);
     }
 
     /** Blocking: stores the partitions that the metadata gives this broker, unless the file has them. */
-    synchronized void store(Set<PartitionId> assigned) throws IOException {
+    public synchronized void store(Set<PartitionId> assigned) throws IOException {
         if (assigned != stored && !assigned.equals(stored)) {
             new RealDisk()
                     .replace(

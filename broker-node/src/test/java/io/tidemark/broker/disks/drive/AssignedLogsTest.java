@@ -1,4 +1,4 @@
-package io.tidemark.broker.app;
+package io.tidemark.broker.disks.drive;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
