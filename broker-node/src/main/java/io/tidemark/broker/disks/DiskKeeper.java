@@ -223,21 +223,31 @@ public final class DiskKeeper {
         ClusterImage now = image;
         BrokerDisks disks = disks(now);
         DriveStates.Look look = states.look();
-        if (look.serving().isEmpty() && drives.size() > 1) {
-            end(look.failed().get(0), "no other is left");
+        RoundStart start = new RoundStart(
+                drives.size(),
+                look.serving().size(),
+                stopped,
+                busy,
+                unsure,
+                disks == null ? RoundStart.Metadata.UNREGISTERED : factsOf(now));
+        switch (start.decide()) {
+            case BEGIN -> beginRound(now, disks, look);
+            case REPEAT -> again = true;
+            case SKIP -> {}
+            case END_BROKER -> end(look.failed().get(0), "no other is left");
         }
-        again = busy;
-        if (stopped
-                || busy
-                || disks == null
-                || now.index() < awaitedIndex
-                || now.level() < MetadataLevel.DISKS
-                || look.serving().isEmpty()
-                || now.disks().of(ports.brokerId) == null
-                        && !unsure
-                        && !isCordoned(drives.get(0).path())) {
-            return;
-        }
+    }
+
+    private RoundStart.Metadata factsOf(ClusterImage now) {
+        return new RoundStart.Metadata(
+                now.index() >= awaitedIndex,
+                now.level() >= MetadataLevel.DISKS,
+                now.disks().of(ports.brokerId) != null,
+                isCordoned(drives.get(0).path()));
+    }
+
+    private void beginRound(ClusterImage now, BrokerDisks disks, DriveStates.Look look) {
+        again = false;
         busy = true;
         Map<PartitionId, String> wanted = moves.wanted(disks);
         boolean resting = isResting(look, wanted);
@@ -303,9 +313,10 @@ public final class DiskKeeper {
                 round.disks.with(0, reports.stream().map(DiskReport::disk).toList());
         moves.refuseUnfit(round.disks, round.wanted, seen, round.look.serving());
         Map<PartitionId, Site> sites = MoveQueue.sites(round.disks, round.wanted, seen, round.look.serving(), unsure);
+        boolean nothingToReport = !unsure && sites.isEmpty() && after.disks().equals(round.disks.disks());
         if (stopped) {
             return CompletableFuture.completedFuture(null);
-        } else if (!unsure && sites.isEmpty() && after.disks().equals(round.disks.disks())) {
+        } else if (nothingToReport) {
             settle(round, seen);
             return CompletableFuture.completedFuture(null);
         }
