@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.base.Throwables;
-import io.tidemark.broker.disks.Drive;
+import io.tidemark.broker.disks.drive.DriveLifecycle;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.directory.BrokenMoves;
 import io.tidemark.broker.storage.directory.DataDirectory;
@@ -15,36 +15,59 @@ import io.tidemark.broker.storage.io.RoutedIndex;
 import io.tidemark.broker.storage.log.OpenedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 
-/** One of several data directories of a simulated broker, opened and guarded as {@code DataDrive} does it. */
-final class SimDrive implements Drive {
+/** One of several data directories of a simulated broker: the real {@link DriveLifecycle} on a simulated disk. */
+final class SimDrive extends DriveLifecycle<SimOpening> {
     static final long CAPACITY = 1 << 20;
+    /** Longer than a reopening waits for it. */
+    private static final long SLOWEST_CLOSE_MICROS = 3_000_000;
 
     final Volume volume;
 
     private final Simulation sim;
     private final Process process;
-    private final Runnable onFailure;
-    private final DiskRoom room;
     private final LogDirectory.Workers workers;
-    private LogDirectory directory;
-    private String problem = "";
+    /** The opening that failed last; null if none has. */
+    private SimOpening lastFailed;
+
     private int uses;
 
-    SimDrive(Simulation sim, Process process, Volume volume, Runnable onFailure) {
+    SimDrive(Simulation sim, Process process, Volume volume) {
+        super(
+                volume.root,
+                new DiskRoom(volume.fill == null ? 0 : volume.fill.reserve),
+                () -> new SimOpening(sim, volume),
+                scheduling(sim, process));
         this.sim = sim;
         this.process = process;
         this.volume = volume;
-        this.room = new DiskRoom(volume.fill == null ? 0 : volume.fill.reserve);
-        this.onFailure = onFailure;
         Executor blocking = hanging(process.pool(sim.profile().slowestSyncMicros()));
         this.workers = new LogDirectory.Workers(blocking, blocking, blocking, hanging(process.pool(2_000)));
+    }
+
+    /** The seeds with filling disks test room and moves, so their disks return without a wait for the close. */
+    private static boolean closesAtOnce(Simulation sim) {
+        return sim.fillsDisks();
+    }
+
+    private static Scheduling scheduling(Simulation sim, Process process) {
+        return new Scheduling(
+                task -> process.later(5_000, task),
+                closesAtOnce(sim) ? Runnable::run : process.pool(SLOWEST_CLOSE_MICROS),
+                (future, ms) -> sim.queue().after(ms * 1000, () -> process.run(() -> expire(sim, future), null)),
+                mayHang -> {});
+    }
+
+    private static void expire(Simulation sim, CompletableFuture<Void> wait) {
+        if (wait.completeExceptionally(new TimeoutException())) {
+            sim.checks().care.seen.add("a disk closes too late");
+        }
     }
 
     private Executor hanging(Executor threads) {
@@ -60,21 +83,6 @@ final class SimDrive implements Drive {
         }
     }
 
-    @Override
-    public Path path() {
-        return volume.root;
-    }
-
-    @Override
-    public LogDirectory directory() {
-        return directory;
-    }
-
-    @Override
-    public String problem() {
-        return problem;
-    }
-
     List<SpareFolder> spare() throws IOException {
         if (volume.broken()) {
             throw new IOException("unreadable");
@@ -82,8 +90,8 @@ final class SimDrive implements Drive {
         return SpareFolder.list(volume.disk, path());
     }
 
-    void open(BrokenMoves moves) throws IOException {
-        DiskGuard guard = new DiskGuard(path());
+    void recover(SimOpening use, BrokenMoves moves) throws IOException {
+        DiskGuard guard = use.guard;
         OffsetIndex index = volume.index;
         DataDirectory files = DataDirectory.open(
                 new GuardedDisk(volume.watched(), guard),
@@ -100,7 +108,7 @@ final class SimDrive implements Drive {
             logs.add(new LogDirectory.Recovered(log, opened, true));
         }
         measure();
-        LogDirectory opened = new LogDirectory(volume.id, files, room, workers, (log, cause) -> {
+        LogDirectory opened = new LogDirectory(volume.id, files, room(), workers, (log, cause) -> {
             sim.trace().note("disk fails", process.id(), path().toString(), cause.toString());
             if (cause.getCause() instanceof RuntimeException bug && !(bug instanceof UncheckedIOException)) {
                 sim.checks().breached(bug);
@@ -113,14 +121,14 @@ final class SimDrive implements Drive {
                                 "the sound disk " + path() + " of broker " + process.id() + " fails: "
                                         + Throwables.getStackTraceAsString(cause)));
             }
-            guard.shut();
-            onFailure.run();
+            failed(use, log, cause);
         });
         opened.recovered(process.id(), logs, synced());
         if (moves.alone()) {
             files.judged(process.brokerEpoch(), synced());
         }
-        directory = opened;
+        use.directory = opened;
+        serve(use);
     }
 
     boolean synced() {
@@ -132,49 +140,66 @@ final class SimDrive implements Drive {
             measureFill();
             return;
         }
-        room.update(
-                CAPACITY,
-                CAPACITY
-                        - volume.ballast
-                        - process.hosts().stream()
-                                .filter(host -> host.directory() == directory)
-                                .mapToLong(PartitionHost::sizeInBytes)
-                                .sum());
+        room().update(
+                        CAPACITY,
+                        CAPACITY
+                                - volume.ballast
+                                - process.hosts().stream()
+                                        .filter(host -> host.directory() == directory())
+                                        .mapToLong(PartitionHost::sizeInBytes)
+                                        .sum());
     }
 
     private void measureFill() {
         // The measurement of a disk that hangs would hang too.
-        if (!volume.hangs || room.totalBytes() == 0) {
-            room.update(volume.fill.capacity, volume.fill.measure());
+        if (!volume.hangs || room().totalBytes() == 0) {
+            room().update(volume.fill.capacity, volume.fill.measure());
         }
-        if (room.low()) {
+        if (room().low()) {
             sim.checks().care.seen.add("a disk lacks its reserve");
         }
-        if (!room.waiting().isEmpty()) {
+        if (!room().waiting().isEmpty()) {
             sim.checks().care.seen.add("a copy waits for room");
         }
     }
 
     @Override
+    protected void wentOffline(Throwable cause) {
+        lastFailed = open();
+        if (cause instanceof RuntimeException bug) {
+            sim.checks().breached(bug);
+        } else if (cause instanceof Error bug && !(bug instanceof ProcessEnd)) {
+            sim.checks().breached(new IllegalStateException(bug));
+        }
+    }
+
+    /** Stands for the thread that watches the disks, until the process ends. */
+    void watch() {
+        closeIfIdle();
+        sim.queue().after(WATCH_MS * 1000, () -> process.run(this::watch, null));
+    }
+
+    @Override
     public CompletableFuture<Void> reopen(boolean format, BrokenMoves moves, Set<String> taken) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        process.later(5_000, () -> {
-            try {
-                if (format && volume.id == null) {
-                    volume.format();
-                }
-                spare();
-                if (volume.afterFailedSync()) {
-                    process.machine().diskLost();
-                }
-                open(moves);
-                sim.trace().note("disk reopened", process.id(), path().toString());
-                done.complete(null);
-            } catch (IOException e) {
-                problem = e.toString();
-                done.completeExceptionally(e);
-            }
-        });
-        return done;
+        if (closesAtOnce(sim)) {
+            closeIfIdle();
+        }
+        return super.reopen(format, moves, taken);
+    }
+
+    @Override
+    protected void openAgain(SimOpening use, boolean format, BrokenMoves moves, Set<String> taken) throws IOException {
+        if (!lastFailed.closed) {
+            throw new Violation("D7", path() + " of broker " + process.id() + " is opened again before it is closed");
+        }
+        if (format && volume.id == null) {
+            volume.format();
+        }
+        spare();
+        if (volume.afterFailedSync()) {
+            process.machine().diskLost();
+        }
+        recover(use, moves);
+        sim.trace().note("disk reopened", process.id(), path().toString());
     }
 }

@@ -37,12 +37,12 @@ final class SimDrives {
         this.sim = sim;
         this.process = process;
         this.all = process.machine().volumes.stream()
-                .map(volume -> new SimDrive(sim, process, volume, () -> keeper.failed()))
+                .map(volume -> new SimDrive(sim, process, volume))
                 .toList();
         List<SpareFolder> spare = new ArrayList<>();
         List<SimDrive> readable = new ArrayList<>(all);
-        readable.removeIf(drive -> fails(() -> spare.addAll(drive.spare())));
-        readable.removeIf(drive -> fails(() -> drive.open(new BrokenMoves(spare, false))));
+        readable.removeIf(drive -> fails(drive, () -> spare.addAll(drive.spare())));
+        readable.removeIf(drive -> fails(drive, () -> drive.recover(drive.open(), new BrokenMoves(spare, false))));
         if (readable.isEmpty()) {
             throw new IOException("no data directory is left");
         }
@@ -50,11 +50,12 @@ final class SimDrives {
                 new LogDirectories(readable.stream().map(SimDrive::directory).toList(), true);
     }
 
-    private static boolean fails(Gate.Action action) {
+    private static boolean fails(SimDrive drive, Gate.Action action) {
         try {
             action.run();
             return false;
         } catch (IOException e) {
+            drive.fail(drive.open(), e);
             return true;
         }
     }
@@ -85,6 +86,10 @@ final class SimDrives {
                 config,
                 all);
         orders = new DiskOrders(keeper);
+        for (SimDrive drive : all) {
+            drive.onFailure(keeper::failed);
+            drive.watch();
+        }
     }
 
     DiskReport.All found() {
