@@ -88,13 +88,16 @@ public final class HealthServer implements AutoCloseable {
         add(PROBLEMS, query -> Page.Answer.text(200, ""));
         add(NodeFacts.PATH, query -> Page.Answer.text(200, NodeFacts.ofProcess().text()));
         ready(() -> Readiness.of(false, "starting", Map.of()));
-        add(
-                "/metrics",
-                query -> new Page.Answer(
-                        200,
-                        PrometheusText.CONTENT_TYPE,
-                        PrometheusText.of(metrics.read()) + process().text(),
-                        Map.of()));
+        for (Spelling spelling : Spelling.values()) {
+            add(
+                    spelling.path,
+                    query -> new Page.Answer(
+                            200,
+                            PrometheusText.CONTENT_TYPE,
+                            PrometheusText.of(metrics.read(), spelling)
+                                    + process().text(),
+                            Map.of()));
+        }
     }
 
     /**
@@ -288,8 +291,14 @@ public final class HealthServer implements AutoCloseable {
         return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
 
+    /** Called before the node closes its parts. The port goes on serving the metrics of those that are left. */
+    public void nodeStops() {
+        metrics.sourcesClose();
+    }
+
     @Override
     public void close() {
+        nodeStops();
         ticker.shutdownNow();
         http.stop(0);
         gate.close();

@@ -83,8 +83,12 @@ public record MetricName(String group, String type, String name, Map<String, Str
         String ending = name.endsWith(METER) ? METER : name.endsWith(SHARE) ? SHARE : "";
         String plain = name.substring(0, name.length() - ending.length());
         String room = type.startsWith("raft-") ? type.replace("-", "") : type;
-        String joined = (group + "_" + room + "_" + plain).replaceAll("[^A-Za-z0-9_]", "_");
         String suffix = ending.equals(METER) ? "_total" : ending.equals(SHARE) ? "_percent" : "";
-        return joined.toLowerCase(Locale.ROOT) + suffix;
+        return joined(group, room, plain) + suffix;
+    }
+
+    /** Joins the parts to a name in lower case that Prometheus accepts. */
+    static String joined(String... parts) {
+        return String.join("_", parts).replaceAll("[^A-Za-z0-9_]", "_").toLowerCase(Locale.ROOT);
     }
 }

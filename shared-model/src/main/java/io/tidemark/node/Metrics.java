@@ -12,6 +12,13 @@ public final class Metrics {
 
     private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
 
+    private volatile boolean closing;
+
+    /** From now on a source that fails is no cause for a warning: its part has closed, or its reader was interrupted. */
+    void sourcesClose() {
+        closing = true;
+    }
+
     public void add(MetricSource source) {
         sources.add(source);
     }
@@ -28,7 +35,11 @@ public final class Metrics {
             try {
                 source.collect(sink);
             } catch (RuntimeException e) {
-                LOG.warn("cannot read some metrics", e);
+                if (closing) {
+                    LOG.debug("a part of the stopping node has no metrics any more", e);
+                } else {
+                    LOG.warn("cannot read some metrics", e);
+                }
             }
         }
     }

@@ -1,50 +1,55 @@
 package io.tidemark.node;
 
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.TreeMap;
 
 /** Writes metrics in the text format 0.0.4 of Prometheus, in which all values of one name must be consecutive. */
 final class PrometheusText {
     static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-    private record Line(String name, Metric metric) {}
+    private final Spelling spelling;
 
-    private PrometheusText() {}
+    /** The names of each metric without its tags. Thousands of partitions share them, so they are spelled once. */
+    private final Map<MetricName, List<String>> names = new HashMap<>();
 
-    static String of(List<Metric> metrics) {
-        List<Line> lines = metrics.stream()
-                .mapMulti(PrometheusText::lines)
-                // The sort is stable, so the values of one name keep the order of their source.
-                .sorted(Comparator.comparing(Line::name))
-                .toList();
-        StringBuilder text = new StringBuilder();
-        String last = "";
-        for (Line line : lines) {
-            if (!line.name.equals(last)) {
-                last = line.name;
-                text.append("# TYPE ").append(last).append(line.metric.counts() ? " counter\n" : " gauge\n");
-            }
-            text.append(line.name);
-            labels(labelsOf(line.metric), text);
-            text.append(' ').append(line.metric.value()).append('\n');
-        }
-        return text.toString();
+    /** The lines of each name, in the order of their source. */
+    private final Map<String, StringBuilder> lines = new TreeMap<>();
+
+    private PrometheusText(Spelling spelling) {
+        this.spelling = spelling;
+    }
+
+    static String of(List<Metric> metrics, Spelling spelling) {
+        PrometheusText text = new PrometheusText(spelling);
+        metrics.forEach(text::add);
+        return String.join("", text.lines.values());
     }
 
     /** A histogram becomes gauges and a counter, as with Kafka's exporter. */
-    private static void lines(Metric metric, Consumer<Line> lines) {
-        String name = metric.name().prometheusName();
-        if (metric.distribution() == null) {
-            lines.accept(new Line(name, metric));
-            return;
+    private void add(Metric metric) {
+        MetricName tagged = metric.name();
+        for (String name :
+                names.computeIfAbsent(MetricName.of(tagged.group(), tagged.type(), tagged.name()), spelling::names)) {
+            if (metric.distribution() == null) {
+                line(name, metric);
+            } else {
+                metric.distribution()
+                        .percentiles()
+                        .forEach((digits, value) ->
+                                line(name, new Metric(tagged.with("quantile", "0." + digits), value, false)));
+                line(name + "_count", new Metric(tagged, metric.value(), true));
+            }
         }
-        metric.distribution()
-                .percentiles()
-                .forEach((digits, value) -> lines.accept(new Line(
-                        name, new Metric(metric.name().with("quantile", "0." + digits), value, false))));
-        lines.accept(new Line(name + "_count", new Metric(metric.name(), metric.value(), true)));
+    }
+
+    private void line(String name, Metric metric) {
+        StringBuilder text = lines.computeIfAbsent(
+                name, first -> new StringBuilder("# TYPE " + name + (metric.counts() ? " counter\n" : " gauge\n")));
+        text.append(name);
+        labels(labelsOf(metric), text);
+        text.append(' ').append(metric.value()).append('\n');
     }
 
     /** A word becomes a label with the name of the metric. */
@@ -56,13 +61,13 @@ final class PrometheusText {
                         .tags();
     }
 
-    private static void labels(Map<String, String> tags, StringBuilder text) {
+    private void labels(Map<String, String> tags, StringBuilder text) {
         if (tags.isEmpty()) {
             return;
         }
         String between = "{";
         for (Map.Entry<String, String> tag : tags.entrySet()) {
-            text.append(between).append(tag.getKey().replace('-', '_')).append("=\"");
+            text.append(between).append(spelling.label(tag.getKey())).append("=\"");
             escaped(tag.getValue(), text);
             text.append('"');
             between = ",";

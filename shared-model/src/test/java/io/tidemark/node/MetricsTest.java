@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
 import javax.management.ObjectName;
@@ -37,14 +38,16 @@ class MetricsTest {
 
     @Test
     void textHasOneTypeLineForEachNameAndEscapesLabels() {
-        assertThat(PrometheusText.of(List.of(
-                        new Metric(END, 7L, false),
-                        new Metric(SHRINKS, 2L, true),
-                        new Metric(
-                                MetricName.of("kafka.log", "Log", "LogEndOffset")
-                                        .with("topic", "a\"\\\n"),
-                                8L,
-                                false))))
+        assertThat(PrometheusText.of(
+                        List.of(
+                                new Metric(END, 7L, false),
+                                new Metric(SHRINKS, 2L, true),
+                                new Metric(
+                                        MetricName.of("kafka.log", "Log", "LogEndOffset")
+                                                .with("topic", "a\"\\\n"),
+                                        8L,
+                                        false)),
+                        Spelling.USUAL))
                 .isEqualTo("""
                         # TYPE kafka_log_log_logendoffset gauge
                         kafka_log_log_logendoffset{topic="orders",partition="0"} 7
@@ -170,6 +173,43 @@ class MetricsTest {
                 beans.tick();
                 assertThat(server.getAttribute(leaders.objectName(), "Value")).isEqualTo(read);
             }
+        }
+    }
+
+    @Test
+    void confluentsSpellingChangesOnlyKafkasNames() {
+        MetricName connections = MetricName.attribute("kafka.server", "socket-server-metrics", "connections");
+        List<Metric> metrics = Stream.of(
+                        LAG,
+                        SHRINKS,
+                        connections.with("clientSoftwareName", "Kcat"),
+                        MetricName.attribute("kafka.server", "raft-metrics", "current-epoch"),
+                        MetricName.of("tidemark.server", "ShareGroups", "DeadLettersPerSec"))
+                .map(name -> new Metric(name, 1, false))
+                .toList();
+        assertThat(PrometheusText.of(metrics, Spelling.CONFLUENT).lines().filter(line -> !line.startsWith("#")))
+                .containsExactly(
+                        "kafka_server_raft_metrics_current_epoch 1",
+                        "kafka_server_replicafetchermanager_maxlag{clientid=\"Replica\"} 1",
+                        "kafka_server_replicamanager_isrshrinkspersec 1",
+                        "kafka_server_socketservermetrics_connections{client_software_name=\"Kcat\"} 1",
+                        "tidemark_server_sharegroups_deadletters_total 1");
+    }
+
+    @Test
+    void histogramHasKafkasAttributesAndTheExportersQuantiles() throws Exception {
+        MetricName time = MetricName.of("g", "t", "Ms");
+        Metrics metrics = new Metrics();
+        metrics.add(sink -> sink.histogram(time, new Distribution(12, 1, 10, 2, 3, 4, 5, 6, 7, 8, 9)));
+        assertThat(PrometheusText.of(metrics.read(), Spelling.USUAL).lines())
+                .hasSize(9)
+                .contains("g_t_ms{quantile=\"0.50\"} 4.0", "g_t_ms{quantile=\"0.999\"} 9.0", "g_t_ms_count 12");
+        MBeanServer server = MBeanServerFactory.newMBeanServer();
+        try (MetricBeans beans = new MetricBeans(server, metrics, true)) {
+            beans.tick();
+            assertThat(server.getMBeanInfo(time.objectName()).getAttributes()).hasSize(11);
+            assertThat(server.getAttribute(time.objectName(), "Count")).isEqualTo(12L);
+            assertThat(server.getAttribute(time.objectName(), "99thPercentile")).isEqualTo(8.0);
         }
     }
 }

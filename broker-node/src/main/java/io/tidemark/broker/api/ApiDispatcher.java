@@ -1,5 +1,6 @@
 package io.tidemark.broker.api;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.Sets;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.net.CallHandler;
@@ -26,6 +27,9 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
  * a handler closes the connection, as Kafka does for an unknown API.
  */
 public final class ApiDispatcher implements CallHandler {
+    /** A connection keeps this much of the name and of the version of its client's software. */
+    private static final int SOFTWARE_CHARS = 200;
+
     /** From this version on clients accept a feature whose lowest level is 0. */
     private static final short FEATURE_LEVEL_0_VERSION = 4;
 
@@ -130,10 +134,9 @@ public final class ApiDispatcher implements CallHandler {
             // Kafka's consumer would wait forever on an open connection that was meant for its coordinator.
             call.respondAndClose(request.getErrorResponse(0, Errors.REBOOTSTRAP_REQUIRED.exception()));
         } else {
-            if (handlers.containsKey(ApiKeys.PUSH_TELEMETRY)) {
-                call.noteSoftware(new ClientInformation(
-                        request.data().clientSoftwareName(), request.data().clientSoftwareVersion()));
-            }
+            call.noteSoftware(new ClientInformation(
+                    Ascii.truncate(request.data().clientSoftwareName(), SOFTWARE_CHARS, ""),
+                    Ascii.truncate(request.data().clientSoftwareVersion(), SOFTWARE_CHARS, "")));
             int level = image.get().level();
             if (offered.metadataLevel() != level) {
                 offered = offered(level);

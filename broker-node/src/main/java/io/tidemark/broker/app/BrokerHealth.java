@@ -67,7 +67,6 @@ final class BrokerHealth {
     private volatile boolean fencedByController = true;
     private volatile boolean stopping;
     private volatile Supplier<String> state = () -> "recovering";
-    private volatile Supplier<Map<String, Integer>> connections = Map::of;
     private final List<Supplier<List<String>>> loadProblems = new CopyOnWriteArrayList<>();
     private final List<Supplier<List<String>>> warnings = new CopyOnWriteArrayList<>();
 
@@ -82,7 +81,7 @@ final class BrokerHealth {
         if (server != null) {
             openPorts.ifPresent(server::warn);
             server.ready(() -> Readiness.of(false, "recovering", recovery.facts()));
-            server.add(new ServerMetrics(() -> state.get(), () -> connections.get()));
+            server.add(new ServerMetrics(() -> state.get()));
         }
     }
 
@@ -137,11 +136,6 @@ final class BrokerHealth {
                                 .map(line -> line + "\n")
                                 .collect(Collectors.joining())
                         + page.answer(query).body());
-    }
-
-    /** Reports the number of open connections of each listener. */
-    void counts(Supplier<Map<String, Integer>> connectionsByListener) {
-        connections = connectionsByListener;
     }
 
     /** Reports on the certificate for the controllers' port, unless a controller in this process does. */
@@ -263,6 +257,9 @@ final class BrokerHealth {
 
     void stops() {
         stopping = true;
+        if (server != null) {
+            server.nodeStops();
+        }
     }
 
     /** Returns the port of the health server, -1 if there is none. */
@@ -281,6 +278,7 @@ final class BrokerHealth {
     }
 
     void close() {
+        stops();
         if (owned && server != null) {
             server.close();
         }

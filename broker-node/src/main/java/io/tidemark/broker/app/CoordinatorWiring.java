@@ -74,6 +74,7 @@ final class CoordinatorWiring implements Part {
                 context.level());
         shares.register(registry, groups);
         StreamsApis.register(apis, groups, streamsTopics::create);
+        registry.health().add(groups.metrics());
         registry.health().watchesLoads(groups::loadProblems);
         registry.health().watchesLoads(transactions::loadProblems);
     }

@@ -8,6 +8,7 @@ import io.tidemark.broker.disks.drive.AssignedLogs;
 import io.tidemark.broker.disks.drive.DataDrive;
 import io.tidemark.broker.disks.drive.OpenDirectory;
 import io.tidemark.broker.health.BrokerMetrics;
+import io.tidemark.broker.health.ExportedTopics;
 import io.tidemark.broker.health.FollowerLag;
 import io.tidemark.broker.health.LagTrend;
 import io.tidemark.broker.health.LoopsAlive;
@@ -129,7 +130,8 @@ final class LoopWiring implements Part {
                         broker.id(),
                         publisher.image(),
                         config.disks().directories().size(),
-                        partitions.directories())));
+                        partitions.directories()),
+                new ExportedTopics(broker.id(), publisher::image)));
         health.add(NodeFacts.PATH, new NodePage(publisher::image, partitions));
         health.add("/livez", new LoopsAlive(partitions));
         health.add(

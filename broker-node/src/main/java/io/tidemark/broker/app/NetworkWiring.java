@@ -51,7 +51,7 @@ final class NetworkWiring implements Part {
     public void register(Registry registry) {
         LoginApis.register(registry.apis());
         registry.apis().register(ApiKeys.ENVELOPE, reception::open);
-        registry.health().counts(server::connectionsByListener);
+        registry.health().add(server.metrics());
         registry.jobs().every(KEEP_ROOM_MS, "count the free file descriptors", this::keepRoom);
     }
 

@@ -38,6 +38,7 @@ public final class BrokerMetrics implements MetricSource {
     private final Partitions partitions;
     private final FetchHandler fetches;
     private final Supplier<OfflineDisks> disks;
+    private final ExportedTopics exported;
     private final long patienceMs;
     private final long transactionTimeoutMs;
     private final FetchRates rates = new FetchRates();
@@ -75,7 +76,9 @@ public final class BrokerMetrics implements MetricSource {
             FetchHandler fetches,
             long patienceMs,
             long transactionTimeoutMs,
-            Supplier<OfflineDisks> disks) {
+            Supplier<OfflineDisks> disks,
+            ExportedTopics exported) {
+        this.exported = exported;
         this.disks = disks;
         this.transactionTimeoutMs = transactionTimeoutMs;
         this.partitions = partitions;
@@ -84,9 +87,9 @@ public final class BrokerMetrics implements MetricSource {
         this.idleness = new LoopIdleness(partitions.loops());
     }
 
-    /** For a broker with one directory. */
+    /** For a broker with one directory, and without kafka_exporter's series. */
     public BrokerMetrics(Partitions partitions, FetchHandler fetches, long patienceMs, long transactionTimeoutMs) {
-        this(partitions, fetches, patienceMs, transactionTimeoutMs, () -> OfflineDisks.NONE);
+        this(partitions, fetches, patienceMs, transactionTimeoutMs, () -> OfflineDisks.NONE, ExportedTopics.NONE);
     }
 
     private static Map<Counted, MetricName> counted() {
@@ -153,6 +156,7 @@ public final class BrokerMetrics implements MetricSource {
         HeldMarks.put(all, sink);
         if (whole) {
             singles(all, roster, sink);
+            exported.put(all, sink);
         }
         Tally tally = Tally.sum(loops.stream().map(LoopFigures::tally).toList());
         COUNTED.forEach((what, name) -> sink.count(name, tally.of(what)));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The metrics of a broker's process: its state, its connections, and what it has read from and written to disks. */
+/** The metrics of a broker's process: its state, and what it has read from and written to disks. */
 public final class ServerMetrics implements MetricSource {
     private static final String GROUP = "kafka.server";
     private static final String SERVER = "KafkaServer";
@@ -28,28 +28,15 @@ public final class ServerMetrics implements MetricSource {
             "stopping", 6);
 
     private final Supplier<String> state;
-    private final Supplier<Map<String, Integer>> connections;
 
-    /**
-     * @param state of the broker, in one word as on the health port
-     * @param connections number of open connections by listener
-     */
-    public ServerMetrics(Supplier<String> state, Supplier<Map<String, Integer>> connections) {
+    /** @param state of the broker, in one word as on the health port */
+    public ServerMetrics(Supplier<String> state) {
         this.state = state;
-        this.connections = connections;
     }
 
     @Override
     public void collect(MetricSink sink) {
         sink.gauge(MetricName.of(GROUP, SERVER, "BrokerState"), STATES.get(state.get()));
-        connections
-                .get()
-                .forEach((listener, count) -> sink.gauge(
-                        // Every event loop serves every listener.
-                        MetricName.attribute(GROUP, "socket-server-metrics", "connection-count")
-                                .with("listener", listener)
-                                .with("networkProcessor", "all"),
-                        count));
         diskCount("read_bytes:", "linux-disk-read-bytes", sink);
         diskCount("write_bytes:", "linux-disk-write-bytes", sink);
     }

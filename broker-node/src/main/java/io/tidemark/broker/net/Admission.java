@@ -62,8 +62,12 @@ final class Admission {
     /** Returns the number of open connections of each listener. */
     Map<String, Integer> openByListener() {
         Map<String, Integer> counts = new TreeMap<>();
-        doors.forEach(door -> counts.merge(door.listener, door.own.get(), Integer::sum));
+        doors.forEach(door -> counts.merge(door.listener, door.counts.open(), Integer::sum));
         return counts;
+    }
+
+    List<ListenerCounts> counts() {
+        return doors.stream().map(door -> door.counts).toList();
     }
 
     void noMoreDoors() {
@@ -140,8 +144,7 @@ final class Admission {
      */
     final class Door extends ChannelInboundHandlerAdapter {
         private final String listener;
-        /** Open connections of this listener. */
-        private final AtomicInteger own = new AtomicInteger();
+        private final ListenerCounts counts;
 
         private final CreationRate ownRate = new CreationRate();
         private final HeldConnections held = new HeldConnections();
@@ -153,6 +156,7 @@ final class Admission {
 
         private Door(String listener) {
             this.listener = listener;
+            this.counts = new ListenerCounts(listener);
         }
 
         @Override
@@ -194,9 +198,9 @@ final class Admission {
             boolean crowded = full();
             perAddress.merge(address, 1, Integer::sum);
             open.incrementAndGet();
-            own.incrementAndGet();
+            counts.opened();
             accepted.closeFuture().addListener(closed -> {
-                own.decrementAndGet();
+                counts.closed();
                 left(address);
                 if (settings.perListener().containsKey(listener)) {
                     review();
@@ -230,7 +234,7 @@ final class Admission {
         }
 
         private boolean listenerFull() {
-            return own.get() >= settings.perListener().getOrDefault(listener, Integer.MAX_VALUE);
+            return counts.open() >= settings.perListener().getOrDefault(listener, Integer.MAX_VALUE);
         }
 
         /** Looks for idle connections again. A connection does not report when it becomes idle. */
@@ -255,7 +259,9 @@ final class Admission {
             }
             boolean mayAccept = !full() || isProtected(listener);
             // A client that is refused must not wait in the backlog.
-            context.channel().config().setAutoRead(refusesAll || (!hurried && mayAccept && !listenerFull()));
+            boolean accepts = refusesAll || (!hurried && mayAccept && !listenerFull());
+            counts.accepts(accepts);
+            context.channel().config().setAutoRead(accepts);
         }
     }
 }

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-    /** Used by the handlers of this connection, which run one after the other. */
-    ClientInformation software = ClientInformation.EMPTY;
+    /** Used by the handlers of this connection, which run one after the other, and read for the metrics. */
+    volatile ClientInformation software = ClientInformation.EMPTY;
 
     private final LoopHost host;
     private final NetSettings settings;

@@ -51,6 +51,11 @@ final class Handover {
         return withWorker || sliced || postponed != null;
     }
 
+    /** True if a request waits for the answer to an earlier one. Another thread may see an older state. */
+    boolean postpones() {
+        return postponed != null;
+    }
+
     /** True if a large request has not been parsed yet. */
     boolean hasUnparsed() {
         return unparsed.get() != null;

@@ -1,6 +1,5 @@
 package io.tidemark.broker.net;
 
-import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;
 import java.util.EnumMap;
@@ -45,10 +44,6 @@ final class LoginCounts implements MetricSource {
 
     @Override
     public void collect(MetricSink sink) {
-        values.forEach((kind, value) -> sink.gauge(
-                MetricName.attribute("kafka.server", "socket-server-metrics", kind.metric)
-                        .with("listener", listener)
-                        .with("networkProcessor", "all"),
-                value.get()));
+        values.forEach((kind, value) -> sink.gauge(ListenerCounts.name(kind.metric, listener), value.get()));
     }
 }

@@ -27,6 +27,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.broker.latency.ProcessClocks;
 import io.tidemark.broker.latency.RequestTimes;
 import io.tidemark.node.Complaints;
+import io.tidemark.node.MetricSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -315,6 +316,11 @@ public final class NetServer implements AutoCloseable {
     /** Returns the number of open connections of each listener. */
     public Map<String, Integer> connectionsByListener() {
         return admission.openByListener();
+    }
+
+    /** Returns the metrics of the listeners and of their connections. */
+    public MetricSource metrics() {
+        return new ConnectionMetrics(admission, connections.values(), workers);
     }
 
     FrameBudget frameBudget() {

@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
@@ -92,6 +93,13 @@ final class RequestWorkers implements AutoCloseable {
     /** The threads for rare work, such as allocating the buffer of a very large request. */
     Executor others() {
         return others;
+    }
+
+    /** Returns the number of tasks that wait for a thread. */
+    int waiting() {
+        return Stream.of(routine, others, large, batches)
+                .mapToInt(pool -> pool.getQueue().size())
+                .sum();
     }
 
     @Override

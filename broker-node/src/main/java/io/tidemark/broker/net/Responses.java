@@ -39,6 +39,9 @@ final class Responses implements LoopHost.Flushable {
     /** The size of the outstanding requests, and of the responses that they have so far. */
     private long outstandingBytes;
 
+    /** The number of outstanding requests that have their response. */
+    private int unsent;
+
     private boolean unflushed;
 
     /** True if a file region is among the unflushed parts. */
@@ -96,6 +99,7 @@ final class Responses implements LoopHost.Flushable {
             return;
         }
         call.answer(parts);
+        unsent++;
         hold(0, call.answerBytes());
         connection.handover().answered(call);
         writeReady();
@@ -217,6 +221,7 @@ final class Responses implements LoopHost.Flushable {
 
     private void letGo(long bytes) {
         outstandingCalls--;
+        unsent--;
         outstandingBytes -= bytes;
         connection.resumeIfPaused();
     }
@@ -248,6 +253,11 @@ final class Responses implements LoopHost.Flushable {
     /** True if no response is due, or if the next one waits for the client to read. */
     boolean nothingToWrite() {
         return calls.isEmpty() || inPortions;
+    }
+
+    /** Counts the responses that wait for an earlier one, or for the socket. Another thread may see an older count. */
+    int unsent() {
+        return unsent;
     }
 
     /** True if all responses have reached the socket. */

@@ -15,6 +15,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.MetricSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -149,6 +150,10 @@ public final class Groups implements AutoCloseable {
     public List<String> returning() {
         ClusterImage now = image.get();
         return Lists.transform(OffsetRescue.onlyIn(now, hosted.told(), now), TopicState::name);
+    }
+
+    public MetricSource metrics() {
+        return new GroupMetrics(registry);
     }
 
     /** The configurations of single groups. */
