@@ -118,6 +118,17 @@ groups:
             Producers with acks=all wait that long, and consumers do not see the records yet. The page /warnings of that
             broker names the partition and what holds it.
 
+      # The time of slow writes, spread over all writes. Unlike Kafka's TotalTimeMs, it includes the hold of a quota.
+      - alert: TidemarkSlowWrites
+        expr: >-
+          sum by (job, instance) (rate(tidemark_slow_request_seconds_total{request="Produce"}[2m]))
+          / sum by (job, instance) (rate(kafka_network_requestmetrics_requests_total{request="Produce"}[2m]) > 0) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Writes on {{ $labels.instance }} take at least {{ $value | humanizeDuration }} on average."
+          description: "tidemark latency names the cause, such as a follower, a disk, garbage collection or a quota."
+
       - alert: TidemarkBrokerBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.3
         for: 5m

@@ -75,7 +75,7 @@ check() {
     faketime) has_faketime || return $MISSING ;;
     browser) has_browser || return $MISSING ;;
     browser-driver) has_browser && command -v chromedriver >/dev/null || return $MISSING ;;
-    prometheus) command -v prometheus >/dev/null || return $MISSING ;;
+    prometheus) hash prometheus promtool 2>/dev/null || return $MISSING ;;
     sslscan) command -v sslscan >/dev/null || return $MISSING ;;
     containers)
       command -v debootstrap >/dev/null && command -v ip >/dev/null || return $MISSING
@@ -92,14 +92,14 @@ need_apt() {
   apt-get update -q
 }
 
-# Takes only the program from its package, which would also start a service.
+# Takes only the programs from their package, which would also start a service.
 install_prometheus() {
   need_apt prometheus
   local directory
   directory=$(mktemp -d)
   (cd "$directory" && apt-get download -q prometheus)
   dpkg-deb --extract "$directory"/prometheus_*.deb "$directory"
-  install "$directory/usr/bin/prometheus" /usr/local/bin/
+  install "$directory"/usr/bin/{prometheus,promtool} /usr/local/bin/
   rm -r "$directory"
 }
 

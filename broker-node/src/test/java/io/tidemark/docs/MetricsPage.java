@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Reads the tables of docs/reference/metrics.md, which are written by hand: each part of a node names its own metrics. */
+/** Reads the tables of metrics in docs/reference, which are written by hand: each part of a node names its own metrics. */
 public final class MetricsPage {
     /** A row without an MBean continues the row above. */
     private static final Pattern ROW = Pattern.compile("\\| (?:`([\\w.]+):type=([\\w-]+)[^|]*)?\\|([^|]*)\\|.*");
@@ -15,13 +16,14 @@ public final class MetricsPage {
 
     private MetricsPage() {}
 
-    /** Returns the metrics of the page, without their tags. */
+    /** Returns the metrics of the pages, without their tags. */
     public static List<MetricName> metrics() {
         List<MetricName> metrics = new ArrayList<>();
         String group = null;
         String type = null;
-        for (String line : Tree.read(Tree.SOURCES.root().resolve("docs/reference/metrics.md"))
-                .lines()
+        for (String line : Stream.of("metrics.md", "controller-metrics.md")
+                .flatMap(page -> Tree.read(Tree.SOURCES.root().resolve("docs/reference/" + page))
+                        .lines())
                 .toList()) {
             Matcher row = ROW.matcher(line);
             if (!row.matches()) {

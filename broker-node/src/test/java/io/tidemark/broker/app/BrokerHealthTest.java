@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.broker.core.replica.LeaderLease;
+import io.tidemark.broker.net.LogLines;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.HealthConfig;
@@ -18,8 +19,11 @@ import io.tidemark.node.HealthServer;
 import io.tidemark.node.HttpProbe;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The state that a broker reports before it serves clients. */
 @Tag("cluster")
@@ -99,5 +103,27 @@ class BrokerHealthTest {
                 "listeners", "PLAINTEXT://127.0.0.1:65000");
         assertThat(catchThrowable(() -> BrokerConfig.from(new ConfigReader("test", properties))))
                 .hasMessageContaining("health.port is missing");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void failingMetricsAreAWarningOnlyUntilTheNodeStops(boolean portCloses) throws Exception {
+        try (HealthServer server = HealthServer.start(new HealthConfig("127.0.0.1", 0, true), "test");
+                LogLines log = new LogLines()) {
+            BrokerHealth health = BrokerHealth.on(config(), server);
+            Thread test = Thread.currentThread();
+            health.add(sink -> {
+                if (Thread.currentThread().equals(test)) {
+                    throw new RejectedExecutionException("the event loop has ended");
+                }
+            });
+            server.page("/metrics", Map.of());
+            Runnable stop = portCloses ? server::close : health::stops;
+            stop.run();
+            assertThat(server.page("/metrics", Map.of()).body()).contains("brokerstate");
+            assertThat(log.all())
+                    .filteredOn(line -> line.contains("cannot read some metrics"))
+                    .hasSize(1);
+        }
     }
 }

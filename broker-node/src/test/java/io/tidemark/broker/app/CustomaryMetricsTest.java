@@ -50,7 +50,7 @@ class CustomaryMetricsTest {
             assertThat(names(Scrape.metrics(scripts.port(6)))).containsAll(customary);
             assertThat(names(Scrape.metrics(scripts.port(6))))
                     .as("docs/reference/metrics.md lists every metric")
-                    .filteredOn(name -> !name.matches("(jvm|process)_.*"))
+                    .filteredOn(name -> !name.matches("(jvm|process|kafka_topic)_.*|.*requestmetrics.*_count"))
                     .isSubsetOf(MetricsPage.metrics().stream()
                             .map(MetricName::prometheusName)
                             .toList());

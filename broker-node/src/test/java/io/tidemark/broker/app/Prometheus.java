@@ -38,17 +38,24 @@ public final class Prometheus implements AutoCloseable {
     /** @param targets ports of the nodes, which are the job "tidemark" */
     public static Prometheus start(Path folder, List<Integer> targets, List<Path> rules)
             throws IOException, InterruptedException {
+        return start(folder, "/metrics", targets, rules);
+    }
+
+    /** @param page the path that is scraped */
+    public static Prometheus start(Path folder, String page, List<Integer> targets, List<Path> rules)
+            throws IOException, InterruptedException {
         String program = TestSoftware.PROMETHEUS.program("prometheus");
         String config = """
                 global: {scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 1s}
                 rule_files: [%s]
-                scrape_configs: [{job_name: tidemark, static_configs: [{targets: [%s]}]}]
+                scrape_configs: [{job_name: tidemark, metrics_path: %s, static_configs: [{targets: [%s]}]}]
                 """;
         Path file = Files.writeString(
                 folder.resolve("prometheus.yml"),
                 String.format(
                         config,
                         rules.stream().map(Path::toString).collect(Collectors.joining(", ")),
+                        page,
                         targets.stream().map(port -> "'127.0.0.1:" + port + "'").collect(Collectors.joining(", "))));
         String address = "127.0.0.1:" + FreePorts.next();
         Path output = folder.resolve("prometheus.out");
@@ -105,7 +112,7 @@ public final class Prometheus implements AutoCloseable {
                 .until(() -> query("min(count_over_time(up[1h])) >= " + count).size() == 1);
     }
 
-    JsonNode query(String query) {
+    public JsonNode query(String query) {
         return json("/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8))
                 .path("data")
                 .path("result");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.tidemark.broker.TestSoftware;
 import io.tidemark.node.HealthServer;
 import io.tidemark.quorum.FreePorts;
@@ -17,6 +18,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -151,6 +153,7 @@ class PrometheusAlertsTest {
         theFollowerOfADeadLeaderReturns();
         allBrokersAreBack();
         aGroupFallsBehind();
+        aFollowerIsSlow();
         everyPanelOfTheDashboardHasData();
         aDiskFails();
         aReplicaFails();
@@ -220,15 +223,34 @@ class PrometheusAlertsTest {
         expect("TidemarkGroupLags", "TidemarkRetentionReachesGroup");
     }
 
+    private void aFollowerIsSlow() {
+        Awaitility.await("TidemarkSlowWrites").atMost(BrokerCluster.PATIENCE).until(() -> {
+            cluster.onLoop(2, ORDERS, 0, host -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(600)));
+            write(ORDERS, "all", 1, "value");
+            return prometheus.firing().contains("TidemarkSlowWrites");
+        });
+    }
+
     private void everyPanelOfTheDashboardHasData() throws IOException {
         JsonNode dashboard = new ObjectMapper()
                 .readTree(Path.of("..", "config", "grafana.json").toFile());
         assertThat(dashboard.findValuesAsText("expr"))
-                .hasSameSizeAs(dashboard.path("panels"))
+                .hasSameSizeAs(dashboard.findValues("targets"))
                 .allSatisfy(query -> assertThat(prometheus.query(query.replace("$job", "tidemark")
                                 .replaceAll("\\$(group|topic)", ".+")
                                 .replace("$__rate_interval", "1m")))
+                        .as(query)
                         .isNotEmpty());
+        for (JsonNode variable : dashboard.path("templating").path("list")) {
+            if (variable.path("type").asText().equals("query")) {
+                String query = variable.path("query").asText().replace("$job", "tidemark");
+                assertThat(prometheus
+                                .query(query.replaceAll("label_values\\((.+), (\\w+)\\)", "count by ($2) ($1)"))
+                                .findValues("metric"))
+                        .as(query)
+                        .anyMatch(labels -> !labels.isEmpty());
+            }
+        }
     }
 
     private void aDiskFails() throws IOException {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -100,6 +101,22 @@ class ConnectionTest {
 
             await().until(() -> calls.size() == 4);
             assertThat(calls.get(2).body()).isInstanceOf(FetchRequest.class);
+        }
+    }
+
+    @Test
+    void metricsCountTheRequestsAndResponsesThatWait() throws Exception {
+        Callable<List<Double>> sizes = () -> List.of(
+                ConnectionMetricsTest.value(server, "RequestQueueSize"),
+                ConnectionMetricsTest.value(server, "ResponseQueueSize"));
+        try (RawClient client = serve(NetSettings.defaults(1), calls::add)) {
+            sendTogether(client, produce((short) -1, records(1)), ping(), ping(), fetch());
+            await().until(() -> calls.size() == 3);
+            calls.get(1).respond(pong(1));
+            calls.get(2).respond(pong(2));
+            await().until(sizes, List.of(1.0, 2.0)::equals);
+            calls.get(0).respondEmpty();
+            await().until(sizes, List.of(0.0, 0.0)::equals);
         }
     }
 
