@@ -8,6 +8,7 @@ import io.tidemark.broker.partition.loop.HostedLoop;
 import io.tidemark.model.MonoTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -109,7 +110,11 @@ public final class LoopHost implements HostedLoop.Waker {
             return;
         }
         if (awake.compareAndSet(false, true)) {
-            eventLoop.execute(wokenTurn);
+            try {
+                eventLoop.execute(wokenTurn);
+            } catch (RejectedExecutionException ended) {
+                // Work on other threads may finish after the broker has stopped, and nobody waits for its result.
+            }
         }
     }
 
