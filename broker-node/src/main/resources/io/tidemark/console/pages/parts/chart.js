@@ -28,9 +28,12 @@ const ROUND_SECONDS = [
 ];
 const COMPACT = new Intl.NumberFormat("en-US", { notation: "compact" });
 
-/** A point between two gaps makes no line, so it gets a dot. */
+/** One or two points between gaps make no visible line, so they get dots. */
 const lonePoints = (plot, series) =>
-  plot.data[series].flatMap((point, i, all) => (point != null && all[i - 1] == null && all[i + 1] == null ? [i] : []));
+  plot.data[series].flatMap((point, i, all) => {
+    const inLine = [i - 2, i - 1, i].some((from) => [0, 1, 2].every((step) => all[from + step] != null));
+    return point == null || inLine ? [] : [i];
+  });
 
 function options(box, lines, { tick, least, steps }, hover) {
   const stroke = "#7d8b97";
