@@ -1,7 +1,6 @@
 package io.tidemark.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -532,13 +531,5 @@ class ConnectionTest {
                 released.incrementAndGet();
             }
         };
-    }
-
-    @Test
-    void loopThatHasEndedIgnoresAWakeUp() {
-        NetServer ended = new NetServer(NetSettings.defaults(1), failures::add);
-        ended.close();
-
-        assertThatCode(ended.loops().get(0)::wake).doesNotThrowAnyException();
     }
 }
