@@ -351,7 +351,7 @@
           <configuration>
             <archive>
               <manifest>
-                <!-- Nodes report their version (NodeFacts). -->
+                <!-- Nodes report their version (Versions). -->
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
             </archive>

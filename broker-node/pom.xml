@@ -358,6 +358,30 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Nodes report their commit (Versions). It is a resource of the last module, so a new commit compiles nothing.
+                 The file is written only if it changes, so the jar stays too. Sources without git get an empty one. -->
+            <id>stamp-commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target xmlns:if="ant:if">
+                <available property="commit.git" file="git" filepath="${env.PATH}"/>
+                <exec if:set="commit.git" executable="git" dir="${project.basedir}/.." outputproperty="commit.id" errorproperty="commit.error" resultproperty="commit.status">
+                  <arg line="--git-dir=.git describe --always --abbrev=8 --dirty --exclude=*"/>
+                </exec>
+                <property name="commit.id" value=""/>
+                <echo file="${project.build.directory}/COMMIT" message="${commit.id}${line.separator}"/>
+                <copy todir="${project.build.outputDirectory}/io/tidemark" overwrite="true">
+                  <fileset file="${project.build.directory}/COMMIT">
+                    <different targetdir="${project.build.outputDirectory}/io/tidemark"/>
+                  </fileset>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>forget-left-out</id>
             <phase>process-test-classes</phase>
             <goals>
@@ -370,7 +394,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Jars that an earlier build copied (below) and this one does not name would come first on the class path. -->
+            <!-- Jars that an earlier build made or copied (below) and this one does not name would come first on the class path. -->
             <id>forget-old-jars</id>
             <phase>prepare-package</phase>
             <goals>
@@ -383,6 +407,7 @@
                 </pathconvert>
                 <delete>
                   <fileset dir="${project.build.directory}/lib" excludes="${needed.jars}" erroronmissingdir="false"/>
+                  <fileset dir="${project.build.directory}" includes="${project.artifactId}-*.jar" excludes="${project.build.finalName}.jar"/>
                 </delete>
               </target>
             </configuration>

@@ -70,6 +70,7 @@ done
 cp "$ROOT/LICENSE" "$ROOT/NOTICE" "$top/"
 rm -rf "$top"/docs/examples/*/target
 echo "$version" >"$top/VERSION"
+own_commit >"$top/COMMIT"
 # The README's first steps need the sources, so the tarball has its own.
 cat >"$work/first-steps" <<STEPS
 

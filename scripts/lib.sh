@@ -73,6 +73,18 @@ own_version() {
   if [[ -e $ROOT/VERSION ]]; then cat "$ROOT/VERSION"; else sed -n 's#^  <version>\(.*\)</version>$#\1#p' "$ROOT/pom.xml"; fi
 }
 
+# Succeeds if no source has changed since build.sh has built the jars.
+jars_are_current() {
+  local stamp=$ROOT/broker-node/target/.built
+  [[ -e $stamp && -z $(find "$ROOT"/{pom.xml,*/pom.xml,*/src/main} -newer "$stamp" -print -quit) ]]
+}
+
+# Prints the commit that a node would report if it started now, or nothing if that is unknown.
+own_commit() {
+  cat "$ROOT/COMMIT" || { jars_are_current && cat "$ROOT/broker-node/target/COMMIT"; } \
+    || git -C "$ROOT" --git-dir=.git describe --always --abbrev=8 --dirty --exclude='*' || true
+} 2>/dev/null
+
 # Prints the first line of a command: names the cluster with the inventory $1 and the data directory $2.
 cluster_line() { echo "cluster $(basename "$1" .conf) (inventory $1, data $2)"; }
 
@@ -166,10 +178,7 @@ require_class_path() {
   # To stderr, because the output of the caller may be JSON.
   [[ -n ${TIDEMARK_BUILT:-} ]] || "$ROOT/scripts/dev/build.sh" >&2 || exit 1
   CLASS_ARCHIVES=$ROOT/broker-node/target
-  local jar
-  for jar in "$ROOT"/broker-node/target/broker-node-*.jar; do
-    [[ $jar == *-tests.jar || $jar == *-sources.jar ]] || CLASS_PATH=$jar:$ROOT/broker-node/target/lib/'*'
-  done
+  CLASS_PATH=$ROOT/broker-node/target/broker-node-$(own_version).jar:$ROOT/broker-node/target/lib/'*'
 }
 
 # Prints the file for the recorded classes of the role $1. Java 25 can accept its kind of file for jars that have changed,

@@ -20,17 +20,13 @@ cd "$ROOT"
 # A stamp file, because an unchanged jar keeps its old time.
 stamp=broker-node/target/.built
 
-is_current() {
-  [[ -e $stamp && -z $(find pom.xml ./*/pom.xml ./*/src/main -newer "$stamp" -print -quit) ]]
-}
-
-[[ $force == yes ]] || ! is_current || exit 0
+[[ $force == yes ]] || ! jars_are_current || exit 0
 require_maven
 mkdir -p target
 if command -v flock >/dev/null; then
   exec 9>target/.build.lock
   flock -n 9 || { echo "another build is running; waiting for it"; flock 9; }
-  [[ $force == yes ]] || ! is_current || exit 0
+  [[ $force == yes ]] || ! jars_are_current || exit 0
 fi
 
 echo "building (log: target/build.log); the first time downloads the dependencies"

@@ -13,23 +13,30 @@ import java.util.Map;
  * Unknown names are ignored, so that nodes of different versions can be asked.
  *
  * @param version of the running classes
+ * @param commit from which they were built; null if unknown
  * @param uptimeMs time since the process started
  * @param dataBytes size of the logs of all partitions; -1 if unknown or if the node has none
  * @param diskFreeBytes free space of the volume of the data directory; -1 if unknown, {@code diskBytes} likewise
  * @param copies replicas that a reassignment adds to the partitions that this broker leads
  */
 public record NodeFacts(
-        String version, long uptimeMs, long dataBytes, long diskFreeBytes, long diskBytes, List<Copy> copies) {
+        String version,
+        String commit,
+        long uptimeMs,
+        long dataBytes,
+        long diskFreeBytes,
+        long diskBytes,
+        List<Copy> copies) {
     public static final String PATH = "/node";
     public static final long UNKNOWN = -1;
 
     private static final String VERSION = "version";
+    private static final String COMMIT = "commit";
     private static final String UPTIME = "uptimeMs";
     private static final String DATA = "dataBytes";
     private static final String FREE = "diskFreeBytes";
     private static final String DISK = "diskBytes";
     private static final String COPY = "copy";
-    private static final String DEVELOPMENT = "development";
 
     public NodeFacts {
         copies = List.copyOf(copies);
@@ -47,10 +54,9 @@ public record NodeFacts(
 
     /** Reads the facts of this process. */
     static NodeFacts ofProcess() {
-        // Classes that are not in a jar have no version.
-        String version = NodeFacts.class.getPackage().getImplementationVersion();
         return new NodeFacts(
-                version == null ? DEVELOPMENT : version,
+                Versions.OWN,
+                Versions.OWN_COMMIT,
                 ManagementFactory.getRuntimeMXBean().getUptime(),
                 UNKNOWN,
                 UNKNOWN,
@@ -70,13 +76,17 @@ public record NodeFacts(
 
     public static NodeFacts of(DiskSpace space, long dataBytes, List<Copy> copies) {
         NodeFacts process = ofProcess();
-        return new NodeFacts(process.version, process.uptimeMs, dataBytes, space.usable(), space.total(), copies);
+        return new NodeFacts(
+                process.version, process.commit, process.uptimeMs, dataBytes, space.usable(), space.total(), copies);
     }
 
     /** Returns complete lines. */
     public String text() {
         StringBuilder text = new StringBuilder();
         line(text, VERSION, version);
+        if (commit != null) {
+            line(text, COMMIT, commit);
+        }
         line(text, UPTIME, uptimeMs);
         line(text, DATA, dataBytes);
         line(text, FREE, diskFreeBytes);
@@ -109,6 +119,7 @@ public record NodeFacts(
         }
         return new NodeFacts(
                 values.get(VERSION),
+                values.get(COMMIT),
                 number(values, UPTIME),
                 number(values, DATA),
                 number(values, FREE),

@@ -13,15 +13,15 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeFactsTest {
     @Test
     void textIsReadBack() {
-        NodeFacts facts =
-                new NodeFacts("1.2", 5_000, 7, 8, 9, List.of(new NodeFacts.Copy("a.b-c-0", 4, 14_862, 32_492)));
+        NodeFacts facts = new NodeFacts(
+                "1.2", "0a1b2c3d", 5_000, 7, 8, 9, List.of(new NodeFacts.Copy("a.b-c-0", 4, 14_862, 32_492)));
         assertThat(NodeFacts.parse(facts.text())).isEqualTo(facts);
     }
 
     @Test
     void linesOfOtherVersionsAreIgnored() {
         assertThat(NodeFacts.parse("colour=blue\nversion=2\nno value\n"))
-                .isEqualTo(new NodeFacts("2", -1, -1, -1, -1, List.of()));
+                .isEqualTo(new NodeFacts("2", null, -1, -1, -1, -1, List.of()));
         assertThatThrownBy(() -> NodeFacts.parse("<html>")).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -17,6 +17,7 @@ import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.NodeFacts;
+import io.tidemark.node.Versions;
 import io.tidemark.quorum.status.Diagnosis;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,9 +50,10 @@ record BrokerApi(Sources sources) {
             int movesIn,
             int movesOut) {}
 
-    /** The figures that a broker reports; -1 where it does not know one. */
+    /** The figures that a broker reports; -1 where it does not know one, and null for an unknown commit. */
     record Load(
             String version,
+            String commit,
             long uptimeMs,
             long dataBytes,
             long diskFreeBytes,
@@ -61,8 +63,9 @@ record BrokerApi(Sources sources) {
     /**
      * @param load null if the broker does not answer
      * @param disks empty for a broker with one plain directory
+     * @param version also of the releases that report no number or no load; null if unknown
      */
-    record Row(Standing broker, Load load, boolean retiring, List<DiskUse> disks) {}
+    record Row(Standing broker, Load load, boolean retiring, List<DiskUse> disks, String version) {}
 
     record Nodes(List<Row> brokers, List<ControllerWatch.Member> controllers, int metadataLevel) {}
 
@@ -71,7 +74,9 @@ record BrokerApi(Sources sources) {
     Nodes nodes(User user, Request request) {
         user.needOnCluster(AclOperation.DESCRIBE);
         sources.controllers().send();
-        Map<Integer, Load> loads = Maps.transformValues(sources.reports().take().answers(), BrokerApi::load);
+        Map<Integer, BrokerReport> reports = sources.reports().take().answers();
+        Map<Integer, Load> loads = Maps.transformValues(reports, BrokerApi::load);
+        Map<Integer, NodeFacts> facts = Maps.transformValues(reports, BrokerReport::facts);
         List<Row> rows = standings(
                         user.image(),
                         sources.absences(user, request),
@@ -82,7 +87,8 @@ record BrokerApi(Sources sources) {
                         broker,
                         loads.get(broker.id()),
                         user.image().retiring().contains(broker.id()),
-                        DiskUse.of(user.image(), broker.id())))
+                        DiskUse.of(user.image(), broker.id()),
+                        Versions.of(facts.get(broker.id()), user.image().broker(broker.id()))))
                 .toList();
         return new Nodes(rows, sources.controllers().members(), user.image().level());
     }
@@ -112,6 +118,7 @@ record BrokerApi(Sources sources) {
         NodeFacts facts = report.facts();
         return new Load(
                 facts.version(),
+                facts.commit(),
                 facts.uptimeMs(),
                 facts.dataBytes(),
                 facts.diskFreeBytes(),

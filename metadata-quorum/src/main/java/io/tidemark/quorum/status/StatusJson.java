@@ -29,7 +29,7 @@ final class StatusJson {
                 status.controllers().stream()
                         .map(controller -> {
                             Map<String, Object> row = of(controller);
-                            facts(status.facts().get(controller.id()), row);
+                            facts(status.version(controller), status.facts().get(controller.id()), row);
                             return row;
                         })
                         .toList());
@@ -81,14 +81,17 @@ final class StatusJson {
         return row;
     }
 
-    /** Adds what the node reports about itself, if it was asked and has answered. */
-    private static void facts(NodeFacts facts, Map<String, Object> row) {
+    /** Adds the node's version if it is known, and its facts if it was asked and has answered. */
+    private static void facts(String version, NodeFacts facts, Map<String, Object> row) {
+        if (version != null) {
+            row.put("version", version);
+        }
         if (facts != null) {
-            row.put("version", facts.version());
             row.put("uptimeMs", facts.uptimeMs());
             row.put("dataBytes", known(facts.dataBytes()));
             row.put("diskFreeBytes", known(facts.diskFreeBytes()));
             row.put("diskBytes", known(facts.diskBytes()));
+            row.put("commit", facts.commit());
         }
     }
 
@@ -140,7 +143,7 @@ final class StatusJson {
         row.put("healthAddress", health == null ? null : new HostPort(health.host(), health.port()).toString());
         row.put("leaders", status.ledBy(broker.id()));
         row.put("replicas", status.image().partitionsOf(broker.id()).size());
-        facts(status.facts().get(broker.id()), row);
+        facts(status.version(broker), status.facts().get(broker.id()), row);
         List<DiskUse> disks = DiskUse.of(status.image(), broker.id());
         if (!disks.isEmpty()) {
             row.put("disks", disks.stream().map(DiskUse::json).toList());

@@ -7,9 +7,12 @@ import io.tidemark.model.codec.Json;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.codec.UnreadableException;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.Versions;
 import io.tidemark.quorum.ratis.ControllerClient;
 import io.tidemark.quorum.ratis.QuorumAdmin;
 import io.tidemark.tls.Operator;
@@ -153,8 +156,27 @@ public final class StatusMain implements Callable<Integer> {
     private ClusterStatus status() throws InterruptedException {
         List<QuorumVoter> asked = nodes();
         CompletableFuture<Map<Integer, NodeFacts>> facts = CompletableFuture.supplyAsync(() -> NodeAnswer.facts(asked));
-        ClusterStatus status = ClusterStatus.of(StatusProbe.ask(voters(), clusterId, transport()));
-        return withDepartures(status).with(facts.join());
+        List<StatusProbe.Result> answers = StatusProbe.ask(voters(), clusterId, transport());
+        ClusterStatus status = withDepartures(ClusterStatus.of(answers));
+        Map<Integer, Integer> levels = answers.stream()
+                .filter(result -> result.answer() != null)
+                .map(StatusProbe.Result::controller)
+                .filter(controller -> !Versions.isReported(facts.join().get(controller.id())))
+                .collect(Collectors.toMap(QuorumVoter::id, this::levelOf));
+        return status.with(facts.join(), levels);
+    }
+
+    /** Returns the highest metadata level that the controller reads, or 0 if it does not answer. */
+    private int levelOf(QuorumVoter controller) {
+        try (ControllerClient client =
+                new ControllerClient(controller, voters(), clusterId, transport(), SEARCH_TIMEOUT_MS)) {
+            return QueryCodec.decodeLevels(client.ask(new QuorumQuery.Levels())).latest();
+        } catch (QueryCodec.QueryFailedException e) {
+            // The first release does not know the query.
+            return MetadataLevel.OLDEST;
+        } catch (IOException | UnreadableException e) {
+            return 0;
+        }
     }
 
     /** Looks up how the absent brokers left, if there are any. */

@@ -11,14 +11,15 @@ import io.tidemark.quorum.status.ClusterStatus.Controller;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Objects;
 
 /** Prints a cluster's status as text. */
 final class StatusText {
     /** Longer lists are cut, so that the rest can be read. */
     private static final int MAX_ROWS = 20;
 
-    private static final String CONTROLLER = "%-12s%-22s%-10s%-11s%-16s%-12s%s";
-    private static final String BROKER = "%-12s%-22s%-9s%-10s%-11s%-11s%-16s%-12s%s";
+    private static final String CONTROLLER = "%-12s%-22s%-10s%-11s%-16s%s%-12s%s";
+    private static final String BROKER = "%-12s%-22s%-9s%-10s%-11s%-11s%-16s%s%-12s%s";
 
     private final PrintStream out;
 
@@ -27,14 +28,33 @@ final class StatusText {
     }
 
     void print(ClusterStatus status) {
-        row(CONTROLLER, "controller", "address", "role", "disk free", "version", "up", "");
-        status.controllers()
-                .forEach(controller -> print(controller, status.facts().get(controller.id())));
+        row(
+                CONTROLLER,
+                "controller",
+                "address",
+                "role",
+                "disk free",
+                "version",
+                commitColumn("commit", status),
+                "up",
+                "");
+        status.controllers().forEach(controller -> print(controller, status));
         out.println();
         if (status.image() == null) {
             return;
         }
-        row(BROKER, "broker", "address", "leaders", "replicas", "data", "disk free", "version", "up", "state");
+        row(
+                BROKER,
+                "broker",
+                "address",
+                "leaders",
+                "replicas",
+                "data",
+                "disk free",
+                "version",
+                commitColumn("commit", status),
+                "up",
+                "state");
         status.brokers().forEach(broker -> print(broker, status));
         status.fastPathOff()
                 .forEach((id, why) -> out.println(
@@ -69,12 +89,13 @@ final class StatusText {
         }
     }
 
-    private void print(Controller controller, NodeFacts facts) {
+    private void print(Controller controller, ClusterStatus status) {
         if (!controller.reachable()) {
             out.printf(
                     "%-12d%-22s%s: %s%n", controller.id(), controller.address(), "unreachable", controller.problem());
             return;
         }
+        NodeFacts facts = status.facts().get(controller.id());
         long voids = controller.answer().voidEntries();
         row(
                 CONTROLLER,
@@ -82,7 +103,8 @@ final class StatusText {
                 controller.address(),
                 controller.leads() ? "active" : "follower",
                 Quantities.bytes(facts == null ? NodeFacts.UNKNOWN : facts.diskFreeBytes()),
-                facts == null ? "-" : facts.version(),
+                Objects.requireNonNullElse(status.version(controller), "-"),
+                commitColumn(commit(facts), status),
                 Quantities.time(facts == null ? NodeFacts.UNKNOWN : facts.uptimeMs()),
                 (controller.lag() == 0 ? "" : controller.lag() + " entries behind")
                         + (voids == 0 ? "" : " (" + voids + " void entries)"));
@@ -98,11 +120,24 @@ final class StatusText {
                 status.image().partitionsOf(broker.id()).size(),
                 Quantities.bytes(facts == null ? NodeFacts.UNKNOWN : facts.dataBytes()),
                 Quantities.bytes(facts == null ? NodeFacts.UNKNOWN : facts.diskFreeBytes()),
-                facts == null ? "-" : facts.version(),
+                Objects.requireNonNullElse(status.version(broker), "-"),
+                commitColumn(commit(facts), status),
                 Quantities.time(facts == null ? NodeFacts.UNKNOWN : facts.uptimeMs()),
                 broker.active() ? "in service" : status.absences().state(broker.id()));
         DiskUse.of(status.image(), broker.id())
                 .forEach(disk -> out.println("  disk " + disk.path() + ": " + disk.words()));
+    }
+
+    /** Pads a cell to the longest commit, because only some builds have a suffix. */
+    private static String commitColumn(String cell, ClusterStatus status) {
+        int width = status.facts().values().stream()
+                .mapToInt(facts -> commit(facts).length())
+                .reduce("commit".length(), Math::max);
+        return cell + " ".repeat(width + 2 - cell.length());
+    }
+
+    private static String commit(NodeFacts facts) {
+        return facts == null || facts.commit() == null ? "-" : facts.commit();
     }
 
     private void row(String format, Object... columns) {

@@ -122,9 +122,19 @@ class StatusTextTest {
                 new StatusProbe.Result(new QuorumVoter(102, "127.0.0.1", 9102), null, "connection refused")));
         NodeFacts.Copy copy = new NodeFacts.Copy("orders-2", 4, 14_862, 32_492);
         return status.with(departures)
-                .with(Map.of(
-                        101, new NodeFacts("1.0", 260_000, -1, 40 * GIB, 60 * GIB, List.of()),
-                        1, new NodeFacts("1.1", 93_900_000, 3 * GIB / 2, 40 * GIB, 60 * GIB, List.of(copy))));
+                .with(
+                        Map.of(
+                                101, new NodeFacts("0.1.0-SNAPSHOT", null, 260_000, -1, 40 * GIB, 60 * GIB, List.of()),
+                                1,
+                                        new NodeFacts(
+                                                "1.1",
+                                                "0a1b2c3d",
+                                                93_900_000,
+                                                3 * GIB / 2,
+                                                40 * GIB,
+                                                60 * GIB,
+                                                List.of(copy))),
+                        Map.of(101, 4));
     }
 
     @Test
@@ -133,15 +143,15 @@ class StatusTextTest {
         new StatusText(new PrintStream(bytes, true, StandardCharsets.UTF_8)).print(status());
         assertThat(bytes.toString(StandardCharsets.UTF_8).lines().map(String::stripTrailing))
                 .containsExactly("""
-                        controller  address               role      disk free  version         up
-                        101         127.0.0.1:9101        active    40.0 GiB   1.0             4 min
+                        controller  address               role      disk free  version         commit    up
+                        101         127.0.0.1:9101        active    40.0 GiB   0.3             -         4 min
                         102         127.0.0.1:9102        unreachable: connection refused
 
-                        broker      address               leaders  replicas  data       disk free  version         up          state
-                        1           127.0.0.1:9001        3        3         1.5 GiB    40.0 GiB   1.1             1 d 2 h     in service
-                        2           127.0.0.1:9002        0        2         -          -          -               -           stopped in order at 17:53:06
-                        3           127.0.0.1:9003        0        1         -          -          -               -           in service
-                        4           127.0.0.1:9004        0        1         -          -          -               -           in service
+                        broker      address               leaders  replicas  data       disk free  version         commit    up          state
+                        1           127.0.0.1:9001        3        3         1.5 GiB    40.0 GiB   1.1             0a1b2c3d  1 d 2 h     in service
+                        2           127.0.0.1:9002        0        2         -          -          -               -         -           stopped in order at 17:53:06
+                        3           127.0.0.1:9003        0        1         -          -          0.1             -         -           in service
+                        4           127.0.0.1:9004        0        1         -          -          0.1             -         -           in service
 
                         1 topics, 3 partitions
                         acks=all refused on 2 partitions: 1 in sync, min ISR 2; broker 2 stopped in order at 17:53:06 (orders-0, orders-1)
@@ -162,7 +172,9 @@ class StatusTextTest {
                         "{\"broker\":4,\"copied\":14862,\"records\":32492}",
                         "\"left\":\"stopped\",\"leftMs\":1",
                         "\"leaders\":3,\"replicas\":3,\"version\":\"1.1\",\"uptimeMs\":93900000,\"dataBytes\":1610612736",
-                        "\"diskFreeBytes\":42949672960,\"diskBytes\":64424509440");
+                        "\"diskFreeBytes\":42949672960,\"diskBytes\":64424509440,\"commit\":\"0a1b2c3d\"",
+                        "\"version\":\"0.3\"",
+                        "\"commit\":null");
     }
 
     @Test

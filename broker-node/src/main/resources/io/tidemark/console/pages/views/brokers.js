@@ -69,6 +69,11 @@ const diskTable = (disks) =>
     ].filter(Boolean),
   });
 
+const build = ({ version, load }) => (load?.commit ? `${version} (${load.commit})` : version);
+
+/** True while the brokers run different builds. */
+const upgrading = (brokers) => new Set(brokers.map(build).filter(Boolean)).size > 1;
+
 const brokerTable = ({ brokers }) =>
   h(Table, {
     page: brokers,
@@ -83,6 +88,7 @@ const brokerTable = ({ brokers }) =>
       ],
       ["State", (row) => [state(row), " ", retires(row), " ", offlineDisks(row)]],
       brokers.some(({ broker }) => broker.rack) && ["Rack", ({ broker }) => broker.rack],
+      upgrading(brokers) && ["Version", (row) => build(row) ?? UNKNOWN],
       ["Leaders", ({ broker }) => number(broker.leaders), "number"],
       ["Replicas", ({ broker }) => number(broker.replicas), "number"],
       ["Written", ({ load }) => rate(load?.traffic.in), "number"],
@@ -119,7 +125,7 @@ export function Brokers() {
   ];
 }
 
-function Status({ broker, load, disks }) {
+function Status({ broker, load, disks, version }) {
   const then = broker.sinceMs && new Date(broker.sinceMs).toISOString();
   return [
     broker.why &&
@@ -133,7 +139,7 @@ function Status({ broker, load, disks }) {
       items: [
         ["Leaders", number(broker.leaders), `of ${count(broker.replicas, "replica")}`],
         ["Data", bytes(load?.dataBytes), load && `${bytes(load.diskFreeBytes)} free`],
-        ["Up for", duration(load && load.uptimeMs / 1000), load && `version ${load.version}`],
+        ["Up for", duration(load && load.uptimeMs / 1000), version && `version ${build({ version, load })}`],
         ["Rack", broker.rack || "none", broker.address],
       ],
     }),
