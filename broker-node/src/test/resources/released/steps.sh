@@ -1,4 +1,4 @@
-# Functions for the steps in calls.txt and session.txt; to be sourced. ROOT is the root of the sources.
+# Functions for the steps in calls.txt, session.txt and commands.txt; to be sourced. ROOT is the root of the sources.
 # shellcheck shell=bash
 
 # The tools give a controller a few seconds, and on a busy machine they spend those on their own start. Such a report
@@ -16,6 +16,10 @@ cluster() {
 
 metadata-log() { "$ROOT/scripts/metadata-log.sh" --inventory cluster.conf --data data "$@"; }
 log() { "$ROOT/scripts/log.sh" --inventory cluster.conf --data data "$@"; }
+tidemark() { "$ROOT/scripts/tidemark" "$@" --inventory cluster.conf --data data; }
+
+# Prints the id of the only deleted topic.
+id-of-deleted() { tidemark topic deleted --json | grep -oE '"id": ?"[^"]*' | cut -d '"' -f 4; }
 
 # Prints what cluster.sh would do in a cluster of three controllers and three brokers that never runs.
 dry() { "$ROOT/scripts/cluster.sh" --inventory idle.conf --data idle --dry-run "$@"; }

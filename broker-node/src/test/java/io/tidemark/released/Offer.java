@@ -78,6 +78,18 @@ final class Offer {
         return headings.isEmpty();
     }
 
+    /** Reads the file of that name from the folder of each release that has one. */
+    static Offer ofReleases(List<String> releases, String name) throws IOException {
+        Offer all = new Offer();
+        for (String release : releases) {
+            Path file = Build.RELEASED.resolve(release).resolve(name);
+            if (Files.exists(file)) {
+                all.addAll(read(file));
+            }
+        }
+        return all;
+    }
+
     static Offer read(Path file) throws IOException {
         Offer offer = new Offer();
         String heading = "";

@@ -39,10 +39,23 @@ final class Recorder {
                 bash("cd \"$ROOT\"; find -L scripts -maxdepth 2 -name '*.sh' -perm -u+x | sort"));
         Files.writeString(folder.resolve("fields.txt"), bash("fields-in-sources"));
         copyConfiguration();
-        writeNews("mains.txt", mains());
+        try (URLClassLoader loader = classes()) {
+            writeNews("mains.txt", Mains.of(mainClasses(), loader));
+            // The command, the console and the API for JUnit came with 0.3.
+            if (Files.exists(build.root().resolve("scripts/tidemark"))) {
+                writeNews("junit.txt", Declared.junit(loader));
+                writeNews("options.txt", Declared.options(build.root()));
+                Files.write(folder.resolve("console-objects.txt"), Declared.consoleObjects(build.root()));
+                recordSession("commands.txt");
+            }
+        }
         recordCalls();
-        try (Steps steps = new Steps(build, work)) {
-            writeNews("session.txt", steps.run("session.txt", new Offer()));
+        recordSession("session.txt");
+    }
+
+    private void recordSession(String file) throws Exception {
+        try (Steps steps = new Steps(build, Files.createTempDirectory(work, "session"))) {
+            writeNews(file, steps.run(file, new Offer()));
         }
     }
 
@@ -65,29 +78,29 @@ final class Recorder {
                 bash("for file in \"$ROOT\"/config/drills/*.yaml; do echo ---; grep -v '^ *#' \"$file\"; done"));
     }
 
-    private Offer mains() throws IOException, InterruptedException {
-        List<String> names = bash("cd \"$ROOT\"; grep -rl 'static void main(' */src/main/java")
+    private List<String> mainClasses() throws IOException, InterruptedException {
+        return bash("cd \"$ROOT\"; grep -rl 'static void main(' */src/main/java")
                 .lines()
                 .map(file -> file.replaceAll(".*/src/main/java/|\\.java$", "").replace('/', '.'))
                 .toList();
+    }
+
+    private URLClassLoader classes() throws IOException {
         List<URL> classPath = new ArrayList<>();
         try (Stream<Path> files = Files.list(jars)) {
             for (Path jar : files.toList()) {
                 classPath.add(jar.toUri().toURL());
             }
         }
-        try (URLClassLoader loader = new URLClassLoader(classPath.toArray(URL[]::new), new OnlyPicocli())) {
-            return Mains.of(names, loader);
-        }
+        return new URLClassLoader(classPath.toArray(URL[]::new), new OnlyPicocli());
     }
 
     /** Writes only the names that the earlier releases lack. */
     private void writeNews(String file, Offer offer) throws IOException {
-        Offer news = offer;
-        for (String earlier : build.releases().subList(0, build.releases().size() - 1)) {
-            news = news.without(Offer.read(Build.RELEASED.resolve(earlier).resolve(file)));
-        }
-        Files.write(folder.resolve(file), news.lines());
+        List<String> earlier = build.releases().subList(0, build.releases().size() - 1);
+        Files.write(
+                folder.resolve(file),
+                offer.without(Offer.ofReleases(earlier, file)).lines());
     }
 
     private String bash(String command) throws IOException, InterruptedException {

@@ -18,8 +18,12 @@ import java.util.Map;
  * fails a test in a clone without the release, instead of skipping it.
  */
 public record Release(Path root, Path jars) {
+    /** The commit of 0.1. */
     public static final String FIRST = "dc2f8874";
-    public static final String LAST = "352810dc";
+    /** The commit of 0.2, which has transactions and reads no metadata level above theirs. */
+    public static final String SECOND = "352810dc";
+    /** The commit of 0.3. */
+    public static final String LAST = "729a2039";
 
     private static final Path SOURCES = Path.of("..").toAbsolutePath().normalize();
 

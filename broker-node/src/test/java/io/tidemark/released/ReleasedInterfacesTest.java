@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <ol>
  *   <li>Append its commit to {@code releases.txt}.
  *   <li>Add its new commands, flags, pages and inventories to {@code calls.txt} and {@code session.txt}, below a line
- *       {@code since COMMIT}.
+ *       {@code since COMMIT}. Slow steps go into {@code commands.txt}, for {@link ReleasedCommandsTest}.
  *   <li>Run {@code mvn -Dtest=ReleasedInterfacesTest -Dreleased.record=COMMIT test}. It runs the steps with the release,
  *       writes the folder {@code released/COMMIT}, and then checks these sources as usual.
  *   <li>Set {@link Release#LAST}, and give the upgrade from the previous release a test in the ring "long".
@@ -81,7 +81,7 @@ class ReleasedInterfacesTest {
 
     @Test
     void scriptsAcceptTheirCommandsFlagsAndInventories() throws Exception {
-        answersAsTheReleases("calls.txt");
+        answersAsTheReleases("calls.txt", work);
         String calls = Files.readString(Build.RELEASED.resolve("calls.txt"));
         for (String release : releases()) {
             try (Stream<Path> files = Files.list(Build.RELEASED.resolve(release))) {
@@ -95,7 +95,7 @@ class ReleasedInterfacesTest {
 
     @Test
     void clusterAnswersWithItsStatusesFieldsRoutesMetricsAndKeys() throws Exception {
-        answersAsTheReleases("session.txt");
+        answersAsTheReleases("session.txt", work);
     }
 
     /** Covers the fields of states that the session does not reach, such as damage or a running reassignment. */
@@ -108,12 +108,33 @@ class ReleasedInterfacesTest {
                 .isSubsetOf(fields.lines().toList());
     }
 
-    private void answersAsTheReleases(String fileOfSteps) throws Exception {
-        Offer released = new Offer();
-        for (String release : releases()) {
-            released.addAll(Offer.read(file(release, fileOfSteps)));
-        }
-        assertThat(released.lines()).isNotEmpty();
+    @Test
+    void commandKeepsItsSubcommandsAndOptions() throws IOException {
+        assertNothingIsLost(Offer.ofReleases(releases(), "options.txt"), Declared.options(ROOT));
+    }
+
+    @Test
+    void junitApiKeepsItsMethodsConstantsAndDefaults() throws Exception {
+        assertNothingIsLost(
+                Offer.ofReleases(releases(), "junit.txt"),
+                Declared.junit(getClass().getClassLoader()));
+    }
+
+    /** Covers the objects that no session reaches. Each release has passed this test, so the last one has all fields. */
+    @Test
+    void objectsOfTheConsoleKeepTheirFields() throws IOException {
+        List<List<String>> objects = Declared.consoleObjects(ROOT).stream()
+                .map(line -> List.of(line.split(" ")))
+                .toList();
+        assertThat(Build.linesOf(file(Release.LAST, "console-objects.txt")))
+                .isNotEmpty()
+                .filteredOn(line -> objects.stream().noneMatch(fields -> fields.containsAll(List.of(line.split(" ")))))
+                .as("released objects that have lost a field")
+                .isEmpty();
+    }
+
+    static void answersAsTheReleases(String fileOfSteps, Path work) throws Exception {
+        Offer released = Offer.ofReleases(releases(), fileOfSteps);
         try (Steps steps = new Steps(thisBuild(), work)) {
             assertNothingIsLost(released, steps.run(fileOfSteps, released));
         }
@@ -123,7 +144,6 @@ class ReleasedInterfacesTest {
     @MethodSource("releases")
     void mainClassesKeepTheirNamesAndFlags(String release) throws IOException {
         Offer released = Offer.read(file(release, "mains.txt"));
-        assertThat(released.headings()).isNotEmpty();
         assertNothingIsLost(released, Mains.of(released.headings(), getClass().getClassLoader()));
     }
 
@@ -165,6 +185,7 @@ class ReleasedInterfacesTest {
     }
 
     private static void assertNothingIsLost(Offer released, Offer offered) {
+        assertThat(released.headings()).isNotEmpty();
         List<String> lost = released.without(offered).lines();
         assertThat(lost)
                 .withFailMessage("A release offered these names, and this build does not:%n%s", String.join("\n", lost))

@@ -1,8 +1,10 @@
 package io.tidemark.released;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.config.HealthConfig;
+import io.tidemark.console.ConsoleClient;
 import io.tidemark.quorum.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -29,8 +31,8 @@ final class Steps implements AutoCloseable {
     /** A client for each request would leave its connection open, and a health port accepts only 64. */
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    /** A node publishes its MBeans every five seconds. */
-    private static final Duration BEANS_APPEAR = Duration.ofSeconds(30);
+    /** A node publishes its MBeans and its figures every five seconds. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final int AT_A_TIME = 2;
 
@@ -41,6 +43,9 @@ final class Steps implements AutoCloseable {
     private final Map<Integer, Integer> ports = new TreeMap<>();
     private final ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME);
     private final Clients clients;
+
+    /** The console of broker 1; null before the first call. */
+    private ConsoleClient console;
 
     Steps(Build build, Path work) throws IOException {
         this.build = build;
@@ -61,7 +66,7 @@ final class Steps implements AutoCloseable {
         Files.write(work.resolve(name), lines);
     }
 
-    /** @param expected the answers of the releases; a step waits for the MBeans among them */
+    /** @param expected the answers of the releases; a step waits for the MBeans and the console's fields among them */
     Offer run(String file, Offer expected) throws Exception {
         Offer answers = new Offer();
         for (List<Step> paragraph : paragraphs(file)) {
@@ -95,6 +100,7 @@ final class Steps implements AutoCloseable {
         String[] words = step.command().split(" ", 3);
         return switch (words[0]) {
             case "GET" -> get(step, Integer.parseInt(words[1]), words[2]);
+            case "API" -> api(step, words[1], words[2].split(" ", 2), expected);
             case "BEANS" -> beans(step.command(), words[1], expected);
             case "KEYS" -> clients.keys(step.command(), words[1]);
             case "CLIENTS" -> clients.produceAndConsume();
@@ -113,12 +119,40 @@ final class Steps implements AutoCloseable {
 
     private Offer get(Step step, int node, String path) throws IOException, InterruptedException {
         URI page = URI.create("http://127.0.0.1:" + (ports.get(node) + HealthConfig.DISTANCE) + path);
-        HttpResponse<String> response = HTTP.send(
-                HttpRequest.newBuilder(page).timeout(BEANS_APPEAR).build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response =
+                HTTP.send(HttpRequest.newBuilder(page).timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString());
+        return offerOf(step, response, response.body());
+    }
+
+    private Offer api(Step step, String method, String[] pathAndBody, Offer expected) throws Exception {
+        String path = pathAndBody[0].contains("$") ? outputOf("echo " + pathAndBody[0]) : pathAndBody[0];
+        Callable<Offer> call = () -> {
+            HttpResponse<byte[]> response = console()
+                    .call(method, path, pathAndBody.length > 1 ? pathAndBody[1] : "")
+                    .raw();
+            return offerOf(step, response, new String(response.body(), UTF_8));
+        };
+        return method.equals("GET") ? awaitNames(expected, call) : call.call();
+    }
+
+    private synchronized ConsoleClient console() throws IOException, InterruptedException {
+        if (console == null) {
+            console = new ConsoleClient(HTTP, outputOf("cluster console 1"), "");
+        }
+        return console;
+    }
+
+    private String outputOf(String command) throws IOException, InterruptedException {
+        Build.Result result = build.bash(command, work);
+        assertThat(result.status()).as("%s%n%s", command, result.err()).isZero();
+        return result.out().strip();
+    }
+
+    private static Offer offerOf(Step step, HttpResponse<?> response, String body) throws IOException {
         assertThat(response.statusCode())
-                .as("status of %s%n%s", step.command(), response.body())
+                .as("status of %s%n%s", step.command(), body)
                 .isEqualTo(step.status());
-        Offer offer = Answers.of(step.command(), response.body());
+        Offer offer = Answers.of(step.command(), body);
         String type = response.headers().firstValue("Content-Type").orElse("none");
         offer.add(step.command(), "Content-Type", List.of(type.split(";", 2)[0]));
         return offer;
@@ -127,14 +161,24 @@ final class Steps implements AutoCloseable {
     private Offer beans(String heading, String node, Offer expected) throws IOException {
         String process =
                 Files.readString(work.resolve("data/run/node-" + node + ".pid")).strip();
+        return awaitNames(expected, () -> Beans.of(heading, process));
+    }
+
+    /** Asks until the answer has the expected names, some of which appear only after a node has measured them. */
+    private static Offer awaitNames(Offer expected, Callable<Offer> question) {
         AtomicReference<Offer> seen = new AtomicReference<>(new Offer());
         try {
-            Awaitility.await().atMost(BEANS_APPEAR).pollInSameThread().until(() -> {
-                seen.set(Beans.of(heading, process));
-                return !seen.get().isEmpty() && expected.without(seen.get()).isEmpty();
-            });
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .pollDelay(Duration.ZERO)
+                    .pollInSameThread()
+                    .until(() -> {
+                        seen.set(question.call());
+                        return !seen.get().isEmpty()
+                                && expected.without(seen.get()).isEmpty();
+                    });
         } catch (ConditionTimeoutException e) {
-            assertThat(expected.without(seen.get()).lines()).as("lost MBeans").isEmpty();
+            assertThat(expected.without(seen.get()).lines()).as("lost names").isEmpty();
             throw e;
         }
         return seen.get();

@@ -3,6 +3,8 @@ package io.tidemark.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.model.metadata.MetadataLevel;
 import java.time.Duration;
@@ -22,27 +24,27 @@ import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.awaitility.Awaitility;
 
 /** An operator's steps in an upgrade. Machine N has the broker N and the controller 100 + N. */
-public final class Upgrade implements AutoCloseable {
+final class Upgrade implements AutoCloseable {
     /** Compaction is a subject of the upgrade. The first release accepts this key of Kafka without an effect. */
-    public static final String COMPACTS_SOON = "set broker log.cleaner.backoff.ms=500";
+    static final String COMPACTS_SOON = "set broker log.cleaner.backoff.ms=500";
 
-    public final Admin admin;
+    final Admin admin;
     private final ProcessCluster cluster;
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     /** @param client the address and the login of an administrator */
-    public Upgrade(ProcessCluster cluster, Map<String, Object> client) {
+    Upgrade(ProcessCluster cluster, Map<String, Object> client) {
         this.cluster = cluster;
         this.admin = Admin.create(client);
     }
 
     /** Restarts both nodes of a machine with this build. */
-    public void upgrade(int machine) throws Exception {
+    void upgrade(int machine) throws Exception {
         restart(machine, cluster::succeeds);
     }
 
     /** Restarts both nodes of a machine with the scripts and the jars of a release. */
-    public void goBack(int machine, Release release) throws Exception {
+    void goBack(int machine, Release release) throws Exception {
         restart(machine, command -> cluster.succeeds(command, release));
     }
 
@@ -65,7 +67,7 @@ public final class Upgrade implements AutoCloseable {
     }
 
     /** Waits until all replicas are in sync, and every broker leads its own partitions again. */
-    public void awaitPreferredLeaders() {
+    void awaitPreferredLeaders() {
         Awaitility.await("all replicas in sync")
                 .atMost(ProcessCluster.PATIENCE)
                 .ignoreExceptions()
@@ -96,12 +98,22 @@ public final class Upgrade implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the controllers, and then the brokers, for which the {@code status} of this build shows that version. */
+    List<Integer> nodesShownAs(String version) throws Exception {
+        JsonNode status =
+                new ObjectMapper().readTree(cluster.succeeds("status --json").output());
+        return status.findParents("version").stream()
+                .filter(node -> node.get("version").asText().equals(version))
+                .map(node -> node.get("id").asInt())
+                .toList();
+    }
+
     /** Whichever broker is asked, the older ones too. */
-    public void refusesToRaise() {
+    void refusesToRaise() {
         assertThatThrownBy(raising()::get).hasCauseInstanceOf(InvalidUpdateVersionException.class);
     }
 
-    public void raise() throws Exception {
+    void raise() throws Exception {
         raising().get();
         awaitLevel(MetadataLevel.LATEST);
     }
@@ -113,7 +125,7 @@ public final class Upgrade implements AutoCloseable {
                 .all();
     }
 
-    public void awaitLevel(int level) {
+    void awaitLevel(int level) {
         Awaitility.await("a broker shows level " + level)
                 .atMost(ProcessCluster.PATIENCE)
                 .until(() -> admin.describeFeatures()
@@ -126,7 +138,7 @@ public final class Upgrade implements AutoCloseable {
     }
 
     /** Checks that the replicas of all partitions agree, and that the controllers do. The writers must be paused. */
-    public Void checkReplicas() throws Exception {
+    Void checkReplicas() throws Exception {
         assertThat(cluster.succeeds("wait-healthy --timeout 60").output()).doesNotContain("void");
         for (ProcessCluster.Run run :
                 List.of(cluster.run("log.sh", "compare"), cluster.run("metadata-log.sh", "verify"))) {

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 
 /** Gives broker 3 a second disk beside the directory that the release has written. */
-public final class UpgradeDisks implements AutoCloseable {
+final class UpgradeDisks implements AutoCloseable {
     private static final int BROKER = 3;
 
     private final ProcessCluster cluster;
@@ -33,7 +33,7 @@ public final class UpgradeDisks implements AutoCloseable {
     private final String identity;
     private Process broker;
 
-    public UpgradeDisks(ProcessCluster cluster, Path data) throws IOException {
+    UpgradeDisks(ProcessCluster cluster, Path data) throws IOException {
         this.cluster = cluster;
         this.data = data;
         this.first = data.resolve("cluster/broker-" + BROKER);
@@ -42,7 +42,7 @@ public final class UpgradeDisks implements AutoCloseable {
         this.identity = Files.readString(first.resolve(DirectoryIdentity.FILE));
     }
 
-    public void secondIsRefused() throws Exception {
+    void secondIsRefused() throws Exception {
         restartWithBoth();
         assertThat(broker.waitFor(ProcessCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
@@ -53,7 +53,7 @@ public final class UpgradeDisks implements AutoCloseable {
     }
 
     /** Adds the disk, and moves the logs of the clients' topics to it. */
-    public void secondTakesOver(Upgrade upgrade) throws Exception {
+    void secondTakesOver(Upgrade upgrade) throws Exception {
         assertUnchanged();
         restartWithBoth();
         await().atMost(ProcessCluster.PATIENCE)

@@ -17,10 +17,10 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** A topic that only a release writes and compacts. Its tombstone and markers must go, but not before level 4 (G1.30). */
-public final class UpgradeErasure {
+final class UpgradeErasure {
     private static final String NAME = "erased";
 
-    public static final NewTopic TOPIC = new NewTopic(NAME, 1, (short) 3)
+    static final NewTopic TOPIC = new NewTopic(NAME, 1, (short) 3)
             .configs(Map.of(
                     "cleanup.policy", "compact",
                     "segment.ms", "1000",
@@ -30,14 +30,14 @@ public final class UpgradeErasure {
     private final List<StoredLog> replicas;
 
     /** @param cluster the folder with the directories of the nodes */
-    public UpgradeErasure(Path cluster) {
+    UpgradeErasure(Path cluster) {
         this.replicas = IntStream.rangeClosed(1, 3)
                 .mapToObj(broker -> new StoredLog(cluster.resolve("broker-" + broker + "/" + NAME + "-0")))
                 .toList();
     }
 
     /** Commits two keys, aborts a change of one, and commits the deletion of the other. */
-    public void write(Map<String, Object> client) {
+    void write(Map<String, Object> client) {
         Map<String, Object> settings = new HashMap<>(client);
         settings.put("transactional.id", NAME);
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
@@ -57,7 +57,7 @@ public final class UpgradeErasure {
     }
 
     /** Waits until the replicas are compacted as the release leaves them. */
-    public void awaitTombstoneAndMarkers() throws IOException {
+    void awaitTombstoneAndMarkers() throws IOException {
         for (StoredLog log : replicas) {
             eventually(() -> assertThat(log.records())
                     .as("%s", log)
@@ -67,7 +67,7 @@ public final class UpgradeErasure {
     }
 
     /** The last marker of a producer stays until that producer expires (G1.14). */
-    public void awaitRemoval() throws IOException {
+    void awaitRemoval() throws IOException {
         for (StoredLog log : replicas) {
             eventually(() -> assertThat(log.records()).as("%s", log).containsExactly("kept=committed", "marker"));
             assertThat(log.batches()).filteredOn(RecordBatch::isTransactional).allMatch(RecordBatch::isControlBatch);

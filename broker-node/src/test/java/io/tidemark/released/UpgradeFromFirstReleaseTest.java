@@ -28,16 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class UpgradeFromFirstReleaseTest {
-    /** The release that has transactions, and reads no level above theirs. */
-    private static final String LEVEL_3 = "352810dc";
-
     @TempDir
     Path data;
 
     @Test
     void loadedClusterIsUpgradedGoesBackAndIsUpgradedForGood() throws Exception {
         Release first = Release.require(Release.FIRST, data);
-        Release second = Release.require(LEVEL_3, data);
+        Release second = Release.require(Release.SECOND, data);
         try (ProcessCluster cluster = ProcessCluster.unformatted(data, Upgrade.COMPACTS_SOON)) {
             cluster.succeeds("format", first);
             cluster.succeeds("up", first);
@@ -78,6 +75,7 @@ class UpgradeFromFirstReleaseTest {
     private static void upgradeForGood(
             ProcessCluster cluster, Upgrade upgrade, UpgradeLoad load, Release first, Release second) throws Exception {
         cluster.succeeds("roll 1");
+        assertThat(upgrade.nodesShownAs("0.1")).containsExactly(101, 102, 103, 2, 3);
         upgrade.refusesToRaise();
         refusesTransactions(cluster, "controller 101", "controller 102", "controller 103", "broker 2", "broker 3");
         cluster.succeeds("roll --only controllers");

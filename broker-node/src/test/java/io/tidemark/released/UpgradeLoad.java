@@ -37,8 +37,8 @@ import org.awaitility.Awaitility;
  * Clients that work throughout an upgrade, and remember everything that was acknowledged. No request of theirs may fail.
  * Each broker is the preferred leader of one partition of each topic, so every version both leads and follows.
  */
-public final class UpgradeLoad implements AutoCloseable {
-    public static final String PLAIN = "orders";
+final class UpgradeLoad implements AutoCloseable {
+    static final String PLAIN = "orders";
     static final String COMPACTED = "balances";
     /** Has a transaction that stays open across restarts. */
     static final String PENDING = "pending";
@@ -67,11 +67,11 @@ public final class UpgradeLoad implements AutoCloseable {
     private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
 
     /** @param client the address and the login */
-    public UpgradeLoad(Map<String, Object> client) {
+    UpgradeLoad(Map<String, Object> client) {
         this.client = client;
     }
 
-    public static List<NewTopic> topics() {
+    static List<NewTopic> topics() {
         Map<Integer, List<Integer>> replicas = Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1), 2, List.of(3, 1, 2));
         Map<String, String> compactedSoon =
                 Map.of("cleanup.policy", "compact", "segment.ms", "3000", "min.cleanable.dirty.ratio", "0.01");
@@ -81,14 +81,14 @@ public final class UpgradeLoad implements AutoCloseable {
                 new NewTopic(COMPACTED, replicas).configs(compactedSoon));
     }
 
-    public void startWrites() {
+    void startWrites() {
         KafkaProducer<String, String> producer = producer(Map.of());
         AtomicInteger rounds = new AtomicInteger();
         repeat(rounds, 20, () -> remember(sendRound(producer, "plain", rounds.get())));
     }
 
     /** Every third transaction is aborted after its records have reached the logs. */
-    public void startTransactions() {
+    void startTransactions() {
         KafkaProducer<String, String> producer = producer(Map.of("transactional.id", "shop-till"));
         producer.initTransactions();
         AtomicInteger rounds = new AtomicInteger();
@@ -106,7 +106,7 @@ public final class UpgradeLoad implements AutoCloseable {
     }
 
     /** Writes to {@link #PENDING} in a transaction, and returns the call that commits it. */
-    public Callable<?> openTransaction() {
+    Callable<?> openTransaction() {
         KafkaProducer<String, String> producer =
                 producer(Map.of("transactional.id", "shop-slow", "transaction.timeout.ms", 900_000));
         producer.initTransactions();
@@ -170,7 +170,7 @@ public final class UpgradeLoad implements AutoCloseable {
     }
 
     /** Waits until every writer has done six more rounds, which include commits and aborts. */
-    public void awaitProgress() throws Exception {
+    void awaitProgress() throws Exception {
         for (Writer writer : writers) {
             int wanted = writer.rounds().get() + 6;
             Awaitility.await("a writer makes progress")
@@ -186,7 +186,7 @@ public final class UpgradeLoad implements AutoCloseable {
      * Checks that a consumer of committed records reads exactly what was acknowledged, at the same offsets, and that its
      * group has the offsets of the previous check.
      */
-    public void check() throws Exception {
+    void check() throws Exception {
         awaitProgress();
         whilePaused(() -> {
             try (KafkaConsumer<String, String> consumer = consumer()) {
@@ -208,7 +208,7 @@ public final class UpgradeLoad implements AutoCloseable {
     }
 
     /** Waits until the leader of every partition has removed the first overwritten record that it has now. */
-    public void awaitCompaction() {
+    void awaitCompaction() {
         try (KafkaConsumer<String, String> consumer = consumer()) {
             List<Written> before = read(consumer, COMPACTED);
             List<Written> doomed = IntStream.range(0, PARTITIONS)
@@ -227,7 +227,7 @@ public final class UpgradeLoad implements AutoCloseable {
         }
     }
 
-    public <T> T whilePaused(Callable<T> action) throws Exception {
+    <T> T whilePaused(Callable<T> action) throws Exception {
         pause.writeLock().lock();
         try {
             return action.call();
@@ -237,7 +237,7 @@ public final class UpgradeLoad implements AutoCloseable {
     }
 
     /** Returns the acknowledged records of a topic. */
-    public List<Written> acked(String topic) {
+    List<Written> acked(String topic) {
         synchronized (acked) {
             return acked.get(topic).stream().sorted(IN_LOG_ORDER).toList();
         }

@@ -37,7 +37,7 @@ import org.awaitility.core.ThrowingRunnable;
  * Users that change during an upgrade. Each change adds an auditor who may describe the brokers, takes that right from
  * the previous auditor, and deletes the password of the one before.
  */
-public final class UpgradeUsers {
+final class UpgradeUsers {
     private static final ScramMechanism SCRAM = ScramMechanism.SCRAM_SHA_512;
 
     private final Admin admin;
@@ -47,7 +47,7 @@ public final class UpgradeUsers {
     private final List<String> auditors = new ArrayList<>();
 
     /** @param client the address and the TLS settings of any user */
-    public UpgradeUsers(Admin admin, Map<String, Object> client) throws Exception {
+    UpgradeUsers(Admin admin, Map<String, Object> client) throws Exception {
         this.admin = admin;
         this.client = client;
         this.acls =
@@ -55,7 +55,7 @@ public final class UpgradeUsers {
         this.quotas = new HashMap<>(storedQuotas());
     }
 
-    public void change() throws Exception {
+    void change() throws Exception {
         String user = "auditor-" + auditors.size();
         admin.alterUserScramCredentials(
                         List.of(new UserScramCredentialUpsertion(user, new ScramCredentialInfo(SCRAM, 4096), user)))
@@ -82,7 +82,7 @@ public final class UpgradeUsers {
     }
 
     /** Checks the stored ACLs and quotas, and that each broker serves or refuses the last three auditors. */
-    public void check() {
+    void check() {
         soon(() -> assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get())
                 .containsExactlyInAnyOrderElementsOf(acls));
         soon(() -> assertThat(storedQuotas()).isEqualTo(quotas));

@@ -1,48 +1,35 @@
-package io.tidemark.broker.app;
+package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.collect.Iterables;
+import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.console.ConsoleClient;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.node.OwnAdmin;
-import io.tidemark.released.Release;
-import io.tidemark.released.Upgrade;
-import io.tidemark.released.UpgradeDisks;
-import io.tidemark.released.UpgradeErasure;
-import io.tidemark.released.UpgradeLoad;
-import io.tidemark.released.UpgradeUsers;
-import io.tidemark.tls.Certificates;
-import java.io.IOException;
-import java.net.http.HttpClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The last release sets up a secured cluster with its own scripts. The cluster is upgraded machine by machine, goes back,
+ * The release 0.2 sets up a secured cluster with its own scripts. The cluster is upgraded machine by machine, goes back,
  * and is upgraded for good. Meanwhile clients write records, a compacted topic and transactions, and users change.
  */
 @Tag("long")
-class UpgradeTest {
+class UpgradeFromSecondReleaseTest {
     private static final int LEVEL_OF_THE_RELEASE = 3;
 
     @TempDir
@@ -50,21 +37,17 @@ class UpgradeTest {
 
     @Test
     void loadedClusterIsUpgradedGoesBackAndIsUpgradedForGood() throws Exception {
-        Release release = Release.require(Release.LAST, data);
+        Release release = Release.require(Release.SECOND, data);
         try (ProcessCluster cluster = ProcessCluster.unformatted(data, Upgrade.COMPACTS_SOON)) {
-            cluster.succeeds("secure", release);
-            String rights = UpgradeLoad.topics().stream()
-                    .map(topic -> " --produce " + topic.name() + " --consume " + topic.name())
-                    .collect(Collectors.joining());
-            cluster.succeeds("user add shop --group shop --transactional-id shop*" + rights, release);
-            try (Upgrade upgrade = new Upgrade(cluster, loginOf("admin", cluster));
+            UpgradeLogins logins = UpgradeLogins.secure(cluster, data, release);
+            try (Upgrade upgrade = new Upgrade(cluster, logins.of("admin"));
                     UpgradeDisks disks = new UpgradeDisks(cluster, data);
-                    UpgradeLoad load = new UpgradeLoad(loginOf("shop", cluster))) {
+                    UpgradeLoad load = new UpgradeLoad(logins.of("shop"))) {
                 upgrade.admin.createTopics(UpgradeLoad.topics()).all().get();
                 upgrade.admin.createTopics(List.of(UpgradeErasure.TOPIC)).all().get();
                 UpgradeErasure erasure = new UpgradeErasure(data.resolve("cluster"));
-                erasure.write(loginOf("admin", cluster));
-                UpgradeUsers users = new UpgradeUsers(upgrade.admin, loginOf("shop", cluster));
+                erasure.write(logins.of("admin"));
+                UpgradeUsers users = new UpgradeUsers(upgrade.admin, logins.of("shop"));
                 users.change();
                 users.change();
                 load.startWrites();
@@ -77,7 +60,8 @@ class UpgradeTest {
 
                 // A newer active controller, with older followers and brokers.
                 upgrade.upgrade(1);
-                consoleNamesTheOlderBrokers(cluster);
+                assertThat(upgrade.nodesShownAs("0.2")).containsExactly(102, 103, 2, 3);
+                consoleNamesTheOlderBrokers(logins.console(1));
                 cluster.succeeds("quorum transfer 101");
                 upgrade.refusesToRaise();
                 changeAndCheck(users, load);
@@ -111,7 +95,7 @@ class UpgradeTest {
                 upgrade.raise();
                 commit.call();
                 changeAndCheck(users, load);
-                QueueClients queues = new QueueClients(upgrade.admin, loginOf("admin", cluster));
+                QueueClients queues = new QueueClients(upgrade.admin, logins.of("admin"));
                 queues.seek(UpgradeLoad.PLAIN, 0);
                 assertThat(queues.workOff(UpgradeLoad.PLAIN, 1).get(0).offset()).isZero();
                 erasure.awaitRemoval();
@@ -132,25 +116,10 @@ class UpgradeTest {
         }
     }
 
-    private void consoleNamesTheOlderBrokers(ProcessCluster cluster) throws Exception {
-        Path files = data.resolve("cluster/security/users/admin");
-        String address =
-                Iterables.getLast(cluster.succeeds("console").output().lines().toList());
-        try (Certificates trust = Certificates.open(
-                "browser",
-                Map.of(
-                        "ssl.truststore.type",
-                        "PEM",
-                        "ssl.truststore.location",
-                        files.resolve("ca.pem").toString()))) {
-            ConsoleClient console = new ConsoleClient(
-                            HttpClient.newBuilder().sslContext(trust.context()).build(), address, "")
-                    .logIn("{'user':'admin','password':'"
-                            + Files.readString(files.resolve("password")).strip() + "'}");
-            assertThat(console.get("cluster").toString())
-                    .contains("broker 2 does not answer: it runs an older version");
-            assertThat(console.get("state").path("brokers")).hasSize(3);
-        }
+    private static void consoleNamesTheOlderBrokers(ConsoleClient console) throws Exception {
+        assertThat(console.get("cluster").toString()).contains("broker 2 does not answer: it runs an older version");
+        assertThat(console.get("state").path("brokers")).hasSize(3);
+        assertThat(console.get("brokers").at("/brokers/1/version").asText()).isEqualTo("0.2");
     }
 
     /** Q1.5, Q2.8: all nodes are new, and may still go back. */
@@ -180,13 +149,5 @@ class UpgradeTest {
         users.change();
         users.check();
         load.check();
-    }
-
-    /** Returns the settings from the file that the release has written for the user. */
-    private Map<String, Object> loginOf(String user, ProcessCluster cluster) throws IOException {
-        Path file = data.resolve("cluster/security/users/" + user + "/" + user + ".properties");
-        Map<String, Object> settings = new HashMap<>(Utils.propsToStringMap(Utils.loadProps(file.toString())));
-        settings.put("bootstrap.servers", cluster.bootstrap());
-        return settings;
     }
 }
