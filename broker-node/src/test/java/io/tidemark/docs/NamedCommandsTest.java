@@ -21,6 +21,8 @@ class NamedCommandsTest {
     private static final Tree TREE = Tree.SOURCES;
     private static final Commands COMMANDS = new Commands();
     private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]*");
+    /** The file of a broker's charts begins with these words, which are no command. */
+    private static final String HEADER_OF_CHARTS = "tidemark charts ";
     /** Only the sources that contain this are parsed, which saves time. */
     private static final Pattern MAY_NAME_A_COMMAND = Pattern.compile("tidemark[ \"]|Command\\.of|\\.sh\\b");
     /** Options of scripts/dist.sh and of Kafka's tools that pages name without their command. */
@@ -74,6 +76,7 @@ class NamedCommandsTest {
 
         assertThat(messages.stream().flatMap(Messages::commandsIn).toList())
                 .isNotEmpty()
+                .filteredOn(command -> !command.startsWith(HEADER_OF_CHARTS))
                 .filteredOn(command -> !COMMANDS.unknownIn(command).isEmpty())
                 .isEmpty();
         // A single word is the name of a file or of a client.

@@ -52,7 +52,8 @@ public final class DiskOrders {
     private LogDirectory serving(String path) {
         LogDirectory directory = drive(path).serving();
         if (directory == null || !keeper.states.isConfirmed(directory)) {
-            throw new DiskRefusal(Errors.KAFKA_STORAGE_ERROR, path + " is offline; bring it back with 'disk online'");
+            throw new DiskRefusal(
+                    Errors.KAFKA_STORAGE_ERROR, path + " is offline; bring it back with 'tidemark disk online'");
         }
         return directory;
     }
@@ -124,7 +125,7 @@ public final class DiskOrders {
                                         () -> new DiskRefusal(
                                                 "the other directories that are online and not cordoned have no room for the replicas of "
                                                         + source.path()
-                                                        + "; nothing was moved. Make room, or use 'disk uncordon' or 'disk online'"));
+                                                        + "; nothing was moved. Make room, or use 'tidemark disk uncordon' or 'tidemark disk online'"));
                         targets.put(id, target);
                     }
                 });

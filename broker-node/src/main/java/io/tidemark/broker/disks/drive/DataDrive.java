@@ -74,7 +74,7 @@ public class DataDrive extends DriveLifecycle<OpenDirectory> {
         try {
             if (DirectoryIdentity.read(path()).isEmpty()) {
                 throw new IOException(
-                        "it is not formatted; mount its disk and use 'disk online', or 'disk format' if the disk is new");
+                        "it is not formatted; mount its disk and use 'tidemark disk online', or 'tidemark disk format' if the disk is new");
             }
             identified = true;
             return NodeDirectory.open(path(), ports.brokerId(), ports.node().clusterId());
@@ -151,7 +151,7 @@ public class DataDrive extends DriveLifecycle<OpenDirectory> {
         if (format
                 && !use.gate.get(
                         () -> NodeDirectory.format(path(), ports.node().clusterId(), ports.brokerId(), true))) {
-            throw new IOException("it is formatted already; 'disk online' brings it back");
+            throw new IOException("it is formatted already; 'tidemark disk online' brings it back");
         }
         use.attach(ports.sharesNode() && path().equals(ports.node().path()) ? this::sharedNode : this::lock);
         if (taken.contains(use.id())) {
