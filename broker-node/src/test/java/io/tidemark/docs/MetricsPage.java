@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the tables of metrics in docs/reference, which are written by hand: each part of a node names its own metrics. */
+/** Reads the manual's tables of metrics, which are written by hand: each part of a node names its own metrics. */
 public final class MetricsPage {
     /** A row without an MBean continues the row above. */
     private static final Pattern ROW = Pattern.compile("\\| (?:`([\\w.]+):type=([\\w-]+)[^|]*)?\\|([^|]*)\\|.*");

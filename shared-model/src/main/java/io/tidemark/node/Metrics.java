@@ -14,7 +14,7 @@ public final class Metrics {
 
     private volatile boolean closing;
 
-    /** From now on a source that fails is no cause for a warning: its part has closed, or its reader was interrupted. */
+    /** From now on a source that fails causes no warning: its part has closed, or its reader was interrupted. */
     void sourcesClose() {
         closing = true;
     }

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A way to turn the names of Kafka's MBeans into names for Prometheus. Public dashboards use two. Each has a page of its
- * own, because many metrics differ only in the spelling of a label: on one page, their sums would double.
+ * A way to turn the names of Kafka's MBeans into names for Prometheus. Public dashboards use two. Each has a page of
+ * its own, because some series differ only in the spelling of a label: on one page, their sums would double.
  */
 enum Spelling {
     /** Follows the example rules of the JMX exporter, as Strimzi and Tidemark's own dashboard do. */
