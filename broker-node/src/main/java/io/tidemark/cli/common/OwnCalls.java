@@ -68,7 +68,8 @@ public record OwnCalls(Cluster cluster) {
     public LatencySummary latency(String query) throws IOException {
         return read(OwnResource.LATENCY + "?" + query, LatencySummary.class)
                 .orElseThrow(() -> new Failure(
-                        "the broker that was asked measures no requests: it runs Kafka, or a Tidemark before 0.4"));
+                        "the broker that was asked measures no requests: it runs Kafka, or a Tidemark before 0.4;"
+                                + " during an upgrade, use the console of an upgraded broker"));
     }
 
     private <T> Optional<T> read(String resource, Class<T> type) throws IOException {

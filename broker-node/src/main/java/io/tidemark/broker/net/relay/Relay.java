@@ -27,6 +27,8 @@ import org.apache.kafka.common.utils.Utils;
  * included. A slow answer delays the later ones of its connection, so each purpose has a relay of its own. Thread-safe.
  */
 public final class Relay {
+    private static final String OLDER = "it runs an older version; upgrade it";
+
     private final int brokerId;
     private final Supplier<ClusterImage> image;
     private final Reception here;
@@ -70,21 +72,24 @@ public final class Relay {
             boolean older = state != null && state.maxLevel() < MetadataLevel.ENVELOPES;
             PeerLink link = older ? null : links.to(broker);
             if (link == null) {
-                outcome.completeExceptionally(
-                        new IOException(older ? "it runs an older version; upgrade it" : "it is out of service"));
+                outcome.completeExceptionally(new IOException(older ? OLDER : "it is out of service"));
             } else {
-                link.send(envelope, new Opener(outcome));
+                link.send(envelope, new Opener(outcome, envelope.requestPrincipal() == null));
             }
         });
         return outcome;
     }
 
-    private record Opener(CompletableFuture<byte[]> outcome) implements PeerCallback {
+    /** Completes the outcome with the content of a response, or with the reason for a refusal. */
+    record Opener(CompletableFuture<byte[]> outcome, boolean question) implements PeerCallback {
         @Override
         public void answered(PeerResponse response) {
             EnvelopeResponse envelope = (EnvelopeResponse) response.body();
             if (envelope.error() == Errors.NONE && envelope.responseData() != null) {
                 outcome.complete(Utils.toArray(envelope.responseData()));
+            } else if (question && envelope.error() == Errors.PRINCIPAL_DESERIALIZATION_FAILURE) {
+                // A broker takes a question that it does not know for a user's request, and misses the user.
+                failed(new IOException(OLDER));
             } else {
                 failed(new IOException("it refuses the request with " + envelope.error()));
             }

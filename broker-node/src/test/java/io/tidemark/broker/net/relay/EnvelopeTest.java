@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.app.AuthorizedCluster;
 import io.tidemark.broker.net.Caller;
+import io.tidemark.broker.net.peer.PeerResponse;
 import io.tidemark.console.ConsoleClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.EnvelopeRequest;
 import org.apache.kafka.common.requests.EnvelopeResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -90,6 +93,29 @@ class EnvelopeTest {
         for (byte[] garbage : new byte[][] {{}, {0, 1, 2}, {-1, -1, '{'}, {-9, 0, 0, 0}}) {
             assertThat(send("broker-2", ByteBuffer.wrap(garbage)).error()).isEqualTo(Errors.INVALID_REQUEST);
         }
+    }
+
+    @Test
+    void brokerThatDoesNotKnowAQuestionIsCalledOlder() {
+        record Received(AbstractResponse body) implements PeerResponse {
+            @Override
+            public void retainFrame() {}
+
+            @Override
+            public void releaseFrame() {}
+
+            @Override
+            public int heldBytes() {
+                return 0;
+            }
+        }
+        ByteBuffer question = new Question<>(-999, String.class, String.class).write("");
+        CompletableFuture<byte[]> outcome = new CompletableFuture<>();
+        new Relay.Opener(outcome, true)
+                .answered(new Received(
+                        cluster.call("broker-2", new EnvelopeRequest.Builder(question, null, new byte[0]).build())));
+
+        assertThatThrownBy(outcome::join).hasRootCauseMessage("it runs an older version; upgrade it");
     }
 
     @Test
