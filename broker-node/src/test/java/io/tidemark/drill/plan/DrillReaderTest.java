@@ -131,6 +131,19 @@ class DrillReaderTest {
     }
 
     @Test
+    void awaitExplainedNeedsACauseWhichNoOtherConditionTakes() throws Exception {
+        String await = SOUND.replace("do: start, node: victim", "do: await, until: explained, cause: no processor");
+        assertThat(read(await).steps())
+                .anySatisfy(step -> assertThat(step.arguments())
+                        .containsEntry("until", "explained")
+                        .containsEntry("cause", "no processor"));
+        for (String wrong : List.of(await.replace(", cause: no processor", ""), await.replace("explained", "acks"))) {
+            assertThatThrownBy(() -> read(wrong))
+                    .hasMessageContainingAll("line 23", "cause is only for await explained");
+        }
+    }
+
+    @Test
     void incompleteAwaitIsRefused() {
         String await = SOUND.replace("do: start, node: victim", "do: await, until: isr-size, partition: orders-0");
         assertThatThrownBy(() -> read(await)).hasMessageContaining("line 23").hasMessageContaining("size");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.Scrape;
 import io.tidemark.broker.net.RawClient;
+import io.tidemark.node.HttpProbe;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,6 +94,19 @@ class RequestMetricsTest {
                     .atMost(BrokerCluster.PATIENCE)
                     .untilAsserted(() ->
                             assertThat(attributes("ListGroups")).isNotEmpty().isEqualTo(attributes("OfKafka")));
+        }
+    }
+
+    @Test
+    void pageRefusesABadTime(@TempDir Path root) throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, Map.of("health.port", "0"))) {
+            for (String since : List.of("", "0s", "-1m", "61m", "soon", "9".repeat(30) + "s")) {
+                HttpProbe.Reply reply = Scrape.get(cluster.healthPort(1), "/latency?since=" + since);
+                assertThat(reply.status() + " " + reply.body()).as(since).startsWith("400 since needs a time");
+            }
+            assertThat(Scrape.get(cluster.healthPort(1), "/latency?since=1h&topic=%00&client=")
+                            .body())
+                    .contains("\"slowMs\":50");
         }
     }
 
