@@ -377,4 +377,16 @@ class CommandsTest {
                 .forEach(wrong -> run(2, wrong));
         assertThat(run(1, "retire 1").err).contains("first add a broker");
     }
+
+    @Test
+    void latencyRefusesABadTimeAndTakesNamesAsText() throws IOException {
+        for (String since : List.of("", "0s", "61m", "soon", "5", "999999999d".repeat(32))) {
+            assertThat(run(2, "latency --since=" + since).err).contains("--since needs a time of up to 1h");
+        }
+        assertThat(run(0, "latency --json --since=-1h").json().get("sinceMs").asLong())
+                .isEqualTo(3_600_000);
+        assertThat(run(0, "latency --client=a&since=%+?ü").out).startsWith("No request of client a&since=%+?ü was");
+        assertThat(run(0, "latency --client=" + "€".repeat(40_000)).out).startsWith("No request of client €");
+        assertThat(run(0, "latency --topic=mistyped").out).contains("topic mistyped does not exist");
+    }
 }

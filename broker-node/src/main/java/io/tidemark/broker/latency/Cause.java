@@ -37,6 +37,11 @@ public enum Cause {
         return compareTo(SYNC) <= 0;
     }
 
+    /** True if the cause lies with a client or its connection, and delays no other. */
+    public boolean isOfOneClient() {
+        return compareTo(EARLIER_REQUEST) >= 0;
+    }
+
     @JsonValue
     public String label() {
         return name().toLowerCase(Locale.ROOT);

@@ -1,10 +1,10 @@
 package io.tidemark.broker.latency;
 
+import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Maps;
 import io.tidemark.broker.latency.LatencyReport.Blame;
 import io.tidemark.broker.latency.LatencyReport.Spell;
 import io.tidemark.broker.storage.log.LogName;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,13 +27,14 @@ import java.util.stream.Stream;
  * findings into a queue; the thread that ticks or reads does the adding. Thread-safe.
  */
 public final class SlowHistory {
-    private static final int RECENT_STALLS = 256;
+    private static final int LOOP_STALLS = 1_024;
+    private static final int PARTITION_STALLS = 256;
     private static final int EXAMPLES = 20;
 
     /** With more sums than this, the oldest lose their partitions and clients, and merge. */
     static final int MOST_NAMED = 10_000;
 
-    /** With this many findings in the queue, a loop does the adding itself. */
+    /** A queue drops further findings, so that explaining them cannot slow a broker that is overloaded already. */
     private static final int MOST_QUEUED = 20_000;
 
     /** The labels of a counter of slow time. */
@@ -45,8 +46,12 @@ public final class SlowHistory {
      */
     private record Key(long slice, Explained kind, Culprit culprit, LogName partition, String client) {
         Key unnamed() {
-            boolean ofClient = culprit.cause() == Cause.CLIENT || culprit.cause() == Cause.QUOTA;
-            return new Key(slice, kind, ofClient ? new Culprit(culprit.cause(), "") : culprit, null, null);
+            return new Key(
+                    slice,
+                    kind,
+                    culprit.cause().isOfOneClient() ? new Culprit(culprit.cause(), "") : culprit,
+                    null,
+                    null);
         }
 
         boolean matches(LatencyReport.Wanted wanted) {
@@ -64,6 +69,12 @@ public final class SlowHistory {
      * @param slowest null for stalls
      */
     private record Sum(long from, long to, long count, long nanos, long longest, SlowRequest slowest) {
+        /** Keeps the part of the time that lies in a period. A throttle may last far longer, and into the future. */
+        Sum within(long start, long end) {
+            double part = (double) (Math.min(to, end) - Math.max(from, start)) / (to - from);
+            return new Sum(from, to, count, Math.max(1, (long) (nanos * part)), longest, slowest);
+        }
+
         Sum plus(Sum other) {
             return new Sum(
                     Math.min(from, other.from),
@@ -75,9 +86,11 @@ public final class SlowHistory {
         }
     }
 
-    private final Queue<Runnable> findings = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger queued = new AtomicInteger();
-    private final ArrayDeque<Stall> recent = new ArrayDeque<>();
+    // The stalls of loops are kept apart, so that the syncs of many partitions cannot displace them.
+    private final BlockingQueue<Runnable> loopFindings = new LinkedBlockingQueue<>(MOST_QUEUED);
+    private final BlockingQueue<Runnable> findings = new LinkedBlockingQueue<>(MOST_QUEUED);
+    private final Queue<Stall> loopStalls = EvictingQueue.create(LOOP_STALLS);
+    private final Queue<Stall> partitionStalls = EvictingQueue.create(PARTITION_STALLS);
 
     // Both have their oldest sums first.
     private final Map<Key, Sum> named = new LinkedHashMap<>();
@@ -100,37 +113,29 @@ public final class SlowHistory {
     }
 
     void add(Stall stall) {
-        later(() -> enter(stall));
+        (stall.partition() == null ? loopFindings : findings).offer(() -> enter(stall));
     }
 
     void add(SlowRequest request) {
-        later(() -> enter(request));
+        findings.offer(() -> enter(request));
     }
 
-    private void later(Runnable finding) {
-        findings.add(finding);
-        if (queued.incrementAndGet() > MOST_QUEUED) {
-            catchUp(1);
-        }
-    }
-
-    private synchronized void catchUp(int most) {
-        for (int i = 0; i < most && !findings.isEmpty(); i++) {
-            queued.decrementAndGet();
-            findings.remove().run();
-        }
+    /** Enters the stalls of loops first: a loop reports one after its turn, when another may have sent the response. */
+    private void catchUp() {
+        List<Runnable> due = new ArrayList<>();
+        int others = findings.size();
+        loopFindings.drainTo(due);
+        findings.drainTo(due, others);
+        due.forEach(Runnable::run);
     }
 
     private void enter(Stall stall) {
         // Each loop reports a pause of the whole process, which counts once.
         boolean known = stall.partition() == null
-                && recent.stream()
+                && loopStalls.stream()
                         .anyMatch(other ->
                                 other.to() > stall.from() && other.culprit().equals(stall.culprit()));
-        recent.add(stall);
-        if (recent.size() > RECENT_STALLS) {
-            recent.poll();
-        }
+        (stall.partition() == null ? loopStalls : partitionStalls).add(stall);
         unnamed.merge(
                 new Key(stall.to() / RequestTimes.SLICE_NANOS, null, stall.culprit(), null, null),
                 new Sum(
@@ -144,13 +149,15 @@ public final class SlowHistory {
     }
 
     private void enter(SlowRequest request) {
-        Map<Culprit, Long> blame = request.blame(recent);
+        Map<Culprit, Long> blame = request.blame(partitionStalls, loopStalls);
         Culprit main =
                 blame.keySet().stream().max(Comparator.comparing(blame::get)).orElse(null);
         blame.forEach((culprit, nanos) -> {
             // Each request spends microseconds in every stage, which explain nothing.
             if (100 * nanos >= blame.get(main)) {
                 int count = culprit.equals(main) && request.explainedTo == Stamps.AT_ONCE ? 1 : 0;
+                long from = Math.max(request.from(), request.explainedTo);
+                long to = culprit.cause() == Cause.QUOTA ? request.to() : request.sent();
                 named.merge(
                         new Key(
                                 request.sent() / RequestTimes.SLICE_NANOS,
@@ -158,7 +165,7 @@ public final class SlowHistory {
                                 culprit,
                                 request.partition,
                                 request.client),
-                        new Sum(request.from(), request.to(), count, nanos, nanos, request),
+                        new Sum(from, to, count, nanos, nanos, request),
                         Sum::plus);
                 totals.merge(new Label(request.kind, culprit.cause(), culprit.follower()), nanos, Long::sum);
             }
@@ -170,7 +177,7 @@ public final class SlowHistory {
     }
 
     synchronized void tick(long now) {
-        catchUp(MOST_QUEUED);
+        catchUp();
         long oldest = (now - RequestTimes.KEPT_NANOS) / RequestTimes.SLICE_NANOS;
         for (Map<Key, Sum> sums : List.of(named, unnamed)) {
             for (Iterator<Key> keys = sums.keySet().iterator(); keys.hasNext() && keys.next().slice < oldest; ) {
@@ -181,7 +188,7 @@ public final class SlowHistory {
 
     /** Returns the slow nanoseconds since the start. */
     public synchronized Map<Label, Long> totals() {
-        catchUp(MOST_QUEUED);
+        catchUp();
         return Map.copyOf(totals);
     }
 
@@ -209,7 +216,7 @@ public final class SlowHistory {
                 delays,
                 slow,
                 count(Maps.filterKeys(all, key -> key.client == null && !key.matches(wanted))),
-                byCulprit(chosen, now),
+                byCulprit(Maps.transformValues(chosen, sum -> sum.within(from, now)), now),
                 slowest.stream()
                         .limit(EXAMPLES)
                         .map(request -> request.example(now))
@@ -217,7 +224,7 @@ public final class SlowHistory {
     }
 
     private synchronized Map<Key, Sum> since(Explained kind, long from) {
-        catchUp(MOST_QUEUED);
+        catchUp();
         return Stream.concat(named.entrySet().stream(), unnamed.entrySet().stream())
                 .filter(row -> row.getKey().kind == kind && row.getValue().to > from)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));

@@ -80,21 +80,17 @@ final class SlowRequest {
     }
 
     /** Returns the nanoseconds of each culprit. Stalls of loops take precedence over those of partitions. */
-    Map<Culprit, Long> blame(Collection<Stall> stalls) {
+    Map<Culprit, Long> blame(Collection<Stall> ofPartitions, Collection<Stall> ofLoops) {
         RangeMap<Long, Culprit> owners = TreeRangeMap.create();
         for (int stage = UNREAD; stage < SENT; stage++) {
             owners.put(Range.closedOpen(at[stage], at[stage + 1]), culpritOf(stage));
         }
-        for (Stall stall : stalls) {
-            if (stall.to() > from() && stall.partition() != null && delays(stall)) {
+        for (Stall stall : ofPartitions) {
+            if (stall.to() > from() && delays(stall)) {
                 overlay(owners, stall, at[HANDED_OVER], at[ANSWERED]);
             }
         }
-        for (Stall stall : stalls) {
-            if (stall.to() > from() && stall.partition() == null) {
-                overlay(owners, stall, from(), sent());
-            }
-        }
+        ofLoops.forEach(stall -> overlay(owners, stall, from(), sent()));
         owners.remove(Range.closedOpen(at[WORKED], at[RESUMED]));
         owners.remove(Range.lessThan(explainedTo));
         Map<Culprit, Long> nanos = new HashMap<>();

@@ -261,7 +261,9 @@ final class OpenPartition {
      */
     void noteAwaited(int fetcher) {
         Replica.Holdup holdup = replica.holdup(loop.now());
-        stamper.awaited(Cause.FOLLOWER, holdup == null ? fetcher : holdup.follower(), holdup == null ? 0 : holdup.ms());
+        int follower = holdup == null ? fetcher : holdup.follower();
+        boolean ownSync = follower < 0 && settings.log().disk().synced();
+        stamper.awaited(ownSync ? Cause.SYNC : Cause.FOLLOWER, follower, holdup == null ? 0 : holdup.ms());
     }
 
     // ---- effects ----

@@ -1,5 +1,6 @@
 package io.tidemark.broker.api;
 
+import io.tidemark.broker.latency.Stamps;
 import io.tidemark.broker.net.Allowance;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.security.access.Decisions;
@@ -10,6 +11,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 
 /** A request without a socket and a frame. Subclasses decide what happens to the response. */
 public abstract class LocalCall implements Call {
+    private final Stamps stamps = new Stamps();
     private final RequestHeader header;
     private final AbstractRequest body;
     private final String listener;
@@ -94,5 +96,10 @@ public abstract class LocalCall implements Call {
     @Override
     public int heldBytes() {
         return 0;
+    }
+
+    @Override
+    public Stamps stamps() {
+        return stamps;
     }
 }

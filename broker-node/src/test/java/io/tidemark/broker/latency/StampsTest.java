@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.storage.log.LogName;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +65,47 @@ class StampsTest {
         broker.produce("a", TimedBroker.ORDERS, () -> broker.stand(stall, 400));
 
         assertThat(blamedMs()).isEqualTo(Map.of(stall, 400L));
+    }
+
+    /** A loop reports its stall at the end of its turn, when the loop of the connection has sent the response already. */
+    @Test
+    void stallThatAnotherLoopReportsAfterTheResponseTakesTheBlame() {
+        LoopWatch other = broker.times.addLoop().watch();
+        other.probe(broker.now);
+        other.turnBegins(broker.now);
+        broker.produce("a", TimedBroker.ORDERS, () -> broker.pass(400));
+        other.wrote(TimedBroker.DISK, 400_000_000);
+        other.turnEnds(broker.now);
+
+        assertThat(blamedMs()).isEqualTo(Map.of(Cause.WRITE, 400L));
+    }
+
+    @Test
+    void syncsOfManyPartitionsDoNotDisplaceTheStallOfALoop() {
+        broker.produce("a", TimedBroker.ORDERS, () -> {
+            long from = broker.now;
+            broker.stand(Cause.COLLECTION, 400);
+            for (int i = 0; i < 9_000; i++) {
+                broker.watch.ended(Cause.SYNC, new LogName("other", i), TimedBroker.DISK, from, broker.now);
+            }
+        });
+
+        assertThat(blamedMs()).isEqualTo(Map.of(Cause.COLLECTION, 400L));
+    }
+
+    @Test
+    void floodOfSlowRequestsDoesNotMakeTheLoopWaitForAReader() {
+        RequestStamps request = broker.receive(ApiKeys.PRODUCE, "a");
+        broker.pass(60);
+        synchronized (broker.times.history()) {
+            assertThat(CompletableFuture.runAsync(
+                            () -> IntStream.range(0, 50_000).forEach(i -> broker.respond(request))))
+                    .succeedsWithin(Duration.ofSeconds(10));
+        }
+
+        assertThat(Histograms.sum(Stream.of(report(Explained.PRODUCE, null).delays()))
+                        .getTotalCount())
+                .isEqualTo(50_000);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.broker.health.latency;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.Maps;
+import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.latency.Culprit;
 import io.tidemark.broker.latency.Explained;
 import io.tidemark.broker.latency.Histograms;
@@ -17,9 +18,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
@@ -45,17 +48,12 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
     /** The waits of all leaders for one follower are one line. All other causes have a line for each broker. */
     private record Subject(int broker, Culprit culprit) {}
 
-    LatencySummary summary() {
+    /** @param remarks the first of the notes */
+    LatencySummary summary(String... remarks) {
         long slowMs =
                 reports.values().stream().mapToLong(LatencyReport::slowMs).min().orElse(0);
-        List<LatencySummary.Kind> kinds = Stream.of(Explained.values())
-                .map(this::kind)
-                .filter(kind -> kind.requests() > 0)
-                .sorted(Comparator.comparingDouble(kind -> -kind.causes().stream()
-                        .mapToDouble(LatencySummary.Share::seconds)
-                        .sum()))
-                .toList();
-        List<String> notes = new ArrayList<>();
+        List<LatencySummary.Kind> kinds = kinds(any -> true);
+        List<String> notes = new ArrayList<>(List.of(remarks));
         missing.values().forEach(why -> notes.add(why + "; its requests are missing"));
         reports.forEach((broker, report) -> {
             long unnamed = report.kinds().stream().mapToLong(OfKind::unnamed).sum();
@@ -67,8 +65,7 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
         Set<Integer> young = Maps.filterValues(reports, report -> report.upMs() < wanted.sinceMs())
                 .keySet();
         if (!young.isEmpty()) {
-            notes.add((young.size() == 1 ? "broker " : "brokers ")
-                    + Joiner.on(", ").join(young) + " started within this time; earlier requests are missing");
+            notes.add(brokers(young) + " started within this time; earlier requests are missing");
         }
         return new LatencySummary(verdict(kinds, slowMs), wanted.sinceMs(), slowMs, kinds, notes);
     }
@@ -79,15 +76,44 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
         if (reports.isEmpty()) {
             return "No broker has reported its requests";
         } else if (kinds.isEmpty() || kinds.get(0).slow() == 0) {
-            return "No request" + of + " was slow (" + slowMs
-                    + " ms or more). Brokers cannot see the client's own queue, or the network to it";
+            return "No request" + of + " was slow (" + slowMs + " ms or more)"
+                    + (missing.isEmpty() ? "" : ", but the requests of " + brokers(missing.keySet()) + " are missing")
+                    + ". Brokers cannot see the client's own queue, or the network to it";
         }
         LatencySummary.Kind worst = kinds.get(0);
+        LatencySummary.Share main = worst.causes().get(0);
         return CauseText.count(worst.slow(), "slow " + worst.request() + " request") + of + ", main cause: "
-                + worst.causes().get(0).text();
+                + main.text()
+                + (Cause.valueOf(main.cause().toUpperCase(Locale.ROOT)).isOfOneClient() ? otherRequests() : "");
     }
 
-    private LatencySummary.Kind kind(Explained request) {
+    /** Names the brokers' own main cause, which one client that is held or stuck all the time would outweigh. */
+    private String otherRequests() {
+        LatencySummary.Kind worst = kinds(blame -> !blame.culprit().cause().isOfOneClient()
+                        && blame.spells().stream().anyMatch(spell -> spell.count() > 0))
+                .get(0);
+        return worst.causes().isEmpty()
+                ? ""
+                : ". Other " + worst.request() + " requests: "
+                        + worst.causes().get(0).text();
+    }
+
+    private static String brokers(Set<Integer> ids) {
+        return (ids.size() == 1 ? "broker " : "brokers ") + Joiner.on(", ").join(ids);
+    }
+
+    /** Returns the kinds of request with the chosen causes. The kind that has lost the most time to them is first. */
+    private List<LatencySummary.Kind> kinds(Predicate<Blame> chosen) {
+        return Stream.of(Explained.values())
+                .map(request -> kind(request, chosen))
+                .filter(kind -> kind.requests() > 0)
+                .sorted(Comparator.comparingDouble(kind -> -kind.causes().stream()
+                        .mapToDouble(LatencySummary.Share::seconds)
+                        .sum()))
+                .toList();
+    }
+
+    private LatencySummary.Kind kind(Explained request, Predicate<Blame> chosen) {
         List<OfKind> parts = new ArrayList<>();
         Map<Subject, List<Blame>> blames = new LinkedHashMap<>();
         List<LatencySummary.Slow> slowest = new ArrayList<>();
@@ -105,7 +131,7 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
                                     one.ms(),
                                     one.stagesMs(),
                                     CauseText.stages(one))));
-                    for (Blame blame : part.causes()) {
+                    for (Blame blame : part.causes().stream().filter(chosen).toList()) {
                         int follower = blame.culprit().follower();
                         blames.computeIfAbsent(
                                         new Subject(follower < 0 ? broker : follower, blame.culprit()),

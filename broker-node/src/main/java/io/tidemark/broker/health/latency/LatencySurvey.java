@@ -53,6 +53,9 @@ public record LatencySurvey(int brokerId, Supplier<ClusterImage> image, Relay re
                 missing.put(broker, e.getMessage());
             }
         });
-        return new LatencyJoin(wanted, reports, missing).summary();
+        LatencyJoin join = new LatencyJoin(wanted, reports, missing);
+        return wanted.topic() == null || image.get().topic(wanted.topic()) != null
+                ? join.summary()
+                : join.summary("topic " + wanted.topic() + " does not exist");
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.broker.api.TestBroker;
 import io.tidemark.broker.api.admin.DescribeLogDirsHandler;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.disks.Drive;
+import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.directory.BrokenMoves;
 import io.tidemark.broker.storage.directory.LogDirectory;
@@ -60,6 +61,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +94,18 @@ class HandDrivenLoopTest extends HandDrivenBroker {
         assertThat(produced.answer).isDone();
         assertThat(waiting.answer).isDone();
         assertThat(host.highWatermark()).isEqualTo(1);
+    }
+
+    @Test
+    void writeThatTimesOutInItsOwnSyncBlamesNoFollower() throws IOException {
+        FakeCall produced = send(synced(), 0);
+        turn();
+        nowMs += ((ProduceRequest) produced.body()).timeout() + 1;
+        turn();
+        turn();
+
+        assertThat(produced.answer.getNow(null).errorCounts()).containsOnlyKeys(Errors.REQUEST_TIMED_OUT);
+        assertThat(produced.stamps()).extracting("waitCause").isEqualTo(Cause.SYNC);
     }
 
     @Test

@@ -78,9 +78,7 @@ class LatencyJoinTest {
 
     @Test
     void quotaShowsForAsLongAsItHoldsTheClient() {
-        RequestStamps request = leader.receive(ApiKeys.PRODUCE, "a");
-        request.throttled(200_000, "producer_byte_rate=1024 of client a");
-        leader.respond(request);
+        throttle("a", 200_000);
         leader.pass(190_000);
 
         assertThat(summary(ALL).verdict())
@@ -102,6 +100,44 @@ class LatencyJoinTest {
         assertThat(summary(new LatencyReport.Wanted(60_000, null, -1, "old")).verdict())
                 .startsWith("No request of client old was slow (50 ms or more).")
                 .contains("own queue", "network");
+    }
+
+    @Test
+    void throttleCountsOnlyAsFarAsItLiesInThePeriod() {
+        throttle("old", 200_000);
+        leader.pass(250_000);
+        leader.produce("b", TimedBroker.ORDERS, () -> leader.pass(7_000));
+        throttle("new", 200_000);
+        leader.pass(1_000);
+
+        assertThat(summary(ALL).kinds().get(0).causes())
+                .extracting(share -> share.cause() + " " + Math.round(share.seconds()))
+                .containsExactly("follower 7", "quota 2", "quota 1");
+    }
+
+    @Test
+    void heldClientsDoNotHideWhatTheOthersWaitFor() {
+        IntStream.range(0, 20).forEach(i -> throttle("held-" + i, 50_000));
+        leader.pass(40_000);
+        assertThat(summary(ALL).verdict()).endsWith("held connections for up to 50.0 s");
+
+        leader.produce("b", TimedBroker.ORDERS, () -> leader.pass(400));
+        assertThat(summary(ALL).verdict()).contains("the quota", ". Other Produce requests: waiting for broker 3");
+    }
+
+    @Test
+    void calmVerdictDoesNotSpeakForAMissingBroker() {
+        LatencyJoin join = new LatencyJoin(
+                ALL, Map.of(1, leader.times.report(ALL, leader.now, 0)), Map.of(3, "broker 3 does not answer in time"));
+
+        assertThat(join.summary().verdict())
+                .startsWith("No request was slow (50 ms or more), but the requests of broker 3 are missing.");
+    }
+
+    private void throttle(String client, int ms) {
+        RequestStamps request = leader.receive(ApiKeys.PRODUCE, client);
+        request.throttled(ms, "producer_byte_rate=1024 of client " + client);
+        leader.respond(request);
     }
 
     private LatencySummary summary(LatencyReport.Wanted wanted) {
