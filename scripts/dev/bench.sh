@@ -12,6 +12,9 @@
 #
 # Works, in this order:
 #   start       format and cold start of six processes until the first acked write
+#   fresh       latency on nodes that have just started
+#   everyday everyday-zstd everyday-lz4   a producer with Kafka's defaults, JSON of 330 B, 48 partitions: CPU per GB
+#   steady      5,000 such records a second, which three groups read: CPU
 #   throughput  acks=all, RF 3, 6 partitions: 1000 B, then 100 B; CPU seconds of all six servers per GB acked
 #   latency     1,000 records a second, linger 0: p50, p99, p99.9
 #   consume     one consumer by assignment, warm; CPU of the brokers     (needs throughput)
@@ -22,6 +25,8 @@
 #   idle        CPU in 20 s with these partitions                         (needs partitions)
 #   large       Tidemark only: a broker's CPU and resident memory with 9,000 idle partitions
 #   large-stop  Tidemark only: its orderly stop                           (needs large)
+#   huge        Tidemark only: large with 30,000 partitions
+#   huge-kill   Tidemark only: kill -9 of a broker: time to new leaders, and from its restart until it is in sync (needs huge)
 #   connections   CPU per GB with 100 and with 1,000 busy connections, half of them producers and half consumers
 #   restart     of a broker after kill -9, 100 partitions, a quarter of --gb and all of it, until all are in sync
 #   storage     one consumer that reads 1 GB from the device; p99 of 1,000 records a second beside it, and beside compaction
@@ -73,8 +78,8 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 
-WORKS=(start throughput latency consume memory kill pause term controller partitions idle
-  large large-stop connections restart storage
+WORKS=(start fresh everyday everyday-zstd everyday-lz4 steady throughput latency consume memory kill pause term controller partitions idle
+  large large-stop huge huge-kill connections restart storage
   slow sync compressed wide roll tx-latency tx-producers tx-load tx-read tx-coordinator
   queue queue-crowd queue-held queue-kill queue-first
   tls tls-latency tls-logins tls-jdk acls quotas calm tls-calm bare)
@@ -145,6 +150,7 @@ done
 [[ -z $alone || " ${targets[*]} " == *" tidemark "* ]] || die "--tidemark-only needs tidemark in --target"
 ! is_wanted idle || is_wanted partitions || die "idle needs partitions: ask for both"
 ! is_wanted large-stop || is_wanted large || die "large-stop needs large: ask for both"
+! is_wanted huge-kill || is_wanted huge || die "huge-kill needs huge: ask for both"
 
 # The warm-up writes 10 GB, three times on the disks: that fills the memory that is left, and gives both sides'
 # compilers time to finish.
@@ -463,6 +469,8 @@ printf '%s\n' "${facts[@]}"
 for ((round = 1; round <= rounds; round++)); do
   for target in "${targets[@]}"; do
     session "$round" "$target" start
+    session "$round" "$target" fresh
+    session "$round" "$target" everyday everyday-zstd everyday-lz4 steady
   done
   ! is_wanted bare || { mkdir -p "$work/bare"; measure bare bare; rm -rf "$work/bare"; }
   for target in "${targets[@]}"; do
@@ -471,6 +479,7 @@ for ((round = 1; round <= rounds; round++)); do
   for target in "${targets[@]}"; do
     session "$round" "$target" partitions idle
     [[ $target != tidemark ]] || session "$round" "$target" large large-stop
+    [[ $target != tidemark ]] || session "$round" "$target" huge huge-kill
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" connections

@@ -3,6 +3,7 @@ package io.tidemark.drill.bench;
 import io.tidemark.drill.DrillException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -31,6 +32,7 @@ final class BareSockets {
     private final boolean growing;
     private final LongAdder cpuNanos = new LongAdder();
     private final LongAdder written = new LongAdder();
+    private long warmUpBytes;
 
     /** @param growing true if the files grow; otherwise they are overwritten every 12 MB */
     BareSockets(Path directory, boolean growing) {
@@ -38,8 +40,13 @@ final class BareSockets {
         this.growing = growing;
     }
 
-    /** Returns the CPU seconds of receiving, forwarding and writing per 1e9 bytes, without those of the sender. */
-    double run(long bytes) {
+    /**
+     * Returns the CPU seconds of receiving, forwarding and writing per 1e9 bytes, without those of the sender.
+     *
+     * @param warmUp the bytes that go into the same files first and fill the page cache, as before a cluster is measured
+     */
+    double run(long warmUp, long bytes) {
+        warmUpBytes = warmUp;
         cpuNanos.reset();
         written.reset();
         try (ServerSocketChannel first = listen();
@@ -50,7 +57,7 @@ final class BareSockets {
             ends.add(onThread(() -> receive(third, "third", List.of())));
             ends.add(onThread(
                     () -> receive(first, "first", List.of(second.getLocalAddress(), third.getLocalAddress()))));
-            send(first, bytes);
+            send(first, warmUp + bytes);
             ends.forEach(CompletableFuture::join);
         } catch (IOException | CompletionException e) {
             throw new DrillException("bare sockets: " + e.getMessage(), e);
@@ -104,6 +111,9 @@ final class BareSockets {
 
     private void pump(SocketChannel in, FileChannel out, List<SocketChannel> followers) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long warmAt = 0;
+        long received = 0;
         long position = 0;
         while (in.read(buffer.clear()) >= 0) {
             buffer.flip();
@@ -121,7 +131,12 @@ final class BareSockets {
             if (!growing && position >= WRAP_BYTES) {
                 position = 0;
             }
+            received += length;
+            if (received <= warmUpBytes) {
+                warmAt = threads.getCurrentThreadCpuTime();
+            }
         }
+        cpuNanos.add(threads.getCurrentThreadCpuTime() - warmAt);
     }
 
     /** The work of one thread. */
@@ -134,7 +149,6 @@ final class BareSockets {
         Thread thread = new Thread(() -> {
             try {
                 role.play();
-                cpuNanos.add(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
                 end.complete(null);
             } catch (IOException | RuntimeException e) {
                 end.completeExceptionally(e);

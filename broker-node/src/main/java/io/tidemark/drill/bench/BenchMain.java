@@ -114,6 +114,16 @@ public final class BenchMain implements Callable<Integer> {
 
     private void run(String work) {
         switch (work) {
+            case "everyday" -> add(Figure.EVERYDAY, Figure.EVERYDAY_CPU, everyday(work, "none", warmUpGb / 2));
+            case "everyday-zstd" -> add(Figure.ZSTD, Figure.ZSTD_CPU, everyday(work, "zstd", warmUpGb / 10));
+            case "everyday-lz4" -> add(Figure.LZ4, Figure.LZ4_CPU, everyday(work, "lz4", warmUpGb / 10));
+            case "steady" -> figures.add(Figure.STEADY_CPU, new Everyday(bootstrap, servers).steady(work, seconds));
+            case "fresh" -> {
+                writer(work, PARTITIONS);
+                double[] sorted = new Latency(bootstrap).run(work, 1, seconds);
+                figures.add(Figure.FRESH_P99, Latency.percentile(sorted, 99));
+                figures.add(Figure.FRESH_P999, Latency.percentile(sorted, 99.9));
+            }
             case "throughput" -> {
                 throughput(TOPIC_1000, 1000, 1, Figure.CPU_1000);
                 throughput(TOPIC_100, 100, 0.5, Figure.CPU_100);
@@ -137,8 +147,12 @@ public final class BenchMain implements Callable<Integer> {
                 figures.add(Figure.PARTITIONS, outcome.available());
             }
             case "idle" -> idle();
-            case "large" -> new LargeCluster(bootstrap, servers).idle(seconds, figures);
-            case "large-stop" -> new LargeCluster(bootstrap, servers).stop(figures);
+            case "large" ->
+                new LargeCluster(bootstrap, servers, 9).idle(seconds, figures, Figure.LARGE_CPU, Figure.LARGE_MEMORY);
+            case "huge" ->
+                new LargeCluster(bootstrap, servers, 30).idle(seconds, figures, Figure.HUGE_CPU, Figure.HUGE_MEMORY);
+            case "huge-kill" -> new LargeCluster(bootstrap, servers, 30).failOver(figures);
+            case "large-stop" -> new LargeCluster(bootstrap, servers, 9).stop(figures);
             case "connections" ->
                 new ManyConnections(bootstrap, servers).run(bytes(warmUpGb / 2), bytes(measuredGb), figures);
             case "start" -> {
@@ -185,7 +199,10 @@ public final class BenchMain implements Callable<Integer> {
             case "tls-jdk" -> secured().throughputWithJdkEngine(figures);
             case "acls" -> secured().manyAcls(figures);
             case "quotas" -> secured().quotas(figures);
-            case "bare" -> bare();
+            case "bare" -> {
+                figures.add(Figure.BARE_OVERWRITE, new BareSockets(data, false).run(bytes(0.3), bytes(measuredGb)));
+                figures.add(Figure.BARE_GROWING, new BareSockets(data, true).run(bytes(warmUpGb), bytes(measuredGb)));
+            }
             case "self-check" -> selfCheck();
             default -> runQueue(work);
         }
@@ -291,10 +308,8 @@ public final class BenchMain implements Callable<Integer> {
         }
     }
 
-    private void bare() {
-        new BareSockets(data, false).run(bytes(0.3));
-        figures.add(Figure.BARE_OVERWRITE, new BareSockets(data, false).run(bytes(measuredGb)));
-        figures.add(Figure.BARE_GROWING, new BareSockets(data, true).run(bytes(measuredGb)));
+    private Throughput.Outcome everyday(String topic, String compression, double warmGb) {
+        return new Everyday(bootstrap, servers).fullSpeed(topic, compression, bytes(warmGb), bytes(measuredGb));
     }
 
     private void selfCheck() {

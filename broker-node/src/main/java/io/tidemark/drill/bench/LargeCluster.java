@@ -1,38 +1,74 @@
 package io.tidemark.drill.bench;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.drill.Servers;
 import io.tidemark.drill.Waiting;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.PartitionInfo;
 
 /**
- * A benchmark of three brokers with 9,000 partitions of one record each. It measures their CPU and memory while idle,
- * and the time of a controlled shutdown.
+ * A benchmark of three brokers with thousands of partitions of one record each. It measures their CPU and memory while idle,
+ * and the time of a controlled shutdown or of a failover.
+ *
+ * @param topicCount each has 1,000 partitions
  */
-record LargeCluster(String bootstrap, Servers servers) {
-    private static final int TOPICS = 9;
+record LargeCluster(String bootstrap, Servers servers, int topicCount) {
     private static final int PARTITIONS = 1_000;
     private static final int BROKERS = 3;
+    private static final int PATIENCE_S = 600;
 
     /** Creates the partitions, rests for so many seconds, and measures twice as long. */
-    void idle(int seconds, Figures figures) {
-        for (int topic = 1; topic <= TOPICS; topic++) {
+    void idle(int seconds, Figures figures, Figure cpu, Figure memory) {
+        for (int topic = 1; topic <= topicCount; topic++) {
             new ManyPartitions(bootstrap).run("large-" + topic, PARTITIONS);
         }
         Waiting.seconds(seconds);
         double before = servers.brokerCpuSeconds();
         double measured = 2.0 * seconds;
         Waiting.seconds(measured);
-        figures.add(Figure.LARGE_CPU, (servers.brokerCpuSeconds() - before) / measured / BROKERS * 100);
-        figures.add(Figure.LARGE_MEMORY, servers.brokerResidentMb() / BROKERS);
+        figures.add(cpu, (servers.brokerCpuSeconds() - before) / measured / BROKERS * 100);
+        figures.add(memory, servers.brokerResidentMb() / BROKERS);
     }
 
     /** Stops one broker in order, after {@link #idle}. */
     void stop(Figures figures) {
         try (Topics topics = new Topics(bootstrap)) {
-            topics.awaitInSync("large-" + TOPICS);
+            topics.awaitInSync("large-" + topicCount);
         }
         long start = System.nanoTime();
         servers.signal(1, "TERM");
         servers.awaitGone(1);
         figures.add(Figure.LARGE_STOP, (System.nanoTime() - start) / 1e9);
+    }
+
+    /** Kills broker 1 after {@link #idle}, and starts it again. */
+    void failOver(Figures figures) {
+        try (KafkaConsumer<byte[], byte[]> client = Consuming.open(bootstrap, IsolationLevel.READ_UNCOMMITTED)) {
+            Predicate<PartitionInfo> inSync = partition -> partition.inSyncReplicas().length == BROKERS;
+            Waiting.until("all replicas in sync", PATIENCE_S, () -> all(client, inSync));
+            long killed = System.nanoTime();
+            servers.signal(1, "KILL");
+            Waiting.until(
+                    "new leaders",
+                    PATIENCE_S,
+                    () -> all(
+                            client,
+                            partition -> partition.leader() != null
+                                    && partition.leader().id() > 1));
+            figures.add(Figure.HUGE_LEADERS, (System.nanoTime() - killed) / 1e9);
+            servers.awaitGone(1);
+            long started = System.nanoTime();
+            servers.start(1);
+            RateLimiter rounds = RateLimiter.create(1);
+            Waiting.until("all replicas in sync", PATIENCE_S, () -> rounds.tryAcquire() && all(client, inSync));
+            figures.add(Figure.HUGE_IN_SYNC, (System.nanoTime() - started) / 1e9);
+        }
+    }
+
+    private static boolean all(KafkaConsumer<?, ?> client, Predicate<PartitionInfo> wanted) {
+        return client.listTopics().values().stream().flatMap(List::stream).allMatch(wanted);
     }
 }

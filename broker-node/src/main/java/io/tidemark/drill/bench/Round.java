@@ -26,6 +26,7 @@ final class Round {
             "queue-kill",
             "queue-first",
             "large-stop",
+            "huge-kill",
             "self-check",
             "calm",
             "tls-calm",

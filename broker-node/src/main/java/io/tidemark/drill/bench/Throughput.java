@@ -3,11 +3,13 @@ package io.tidemark.drill.bench;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Servers;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -73,7 +75,7 @@ final class Throughput {
                 login.with(settings(bootstrap)), new ByteArraySerializer(), new ByteArraySerializer())) {
             long start = System.nanoTime();
             long nanos = TimeUnit.SECONDS.toNanos(seconds);
-            long records = write(producer, topic, noise(1000), sent -> System.nanoTime() - start < nanos);
+            long records = write(producer, withoutKeys(topic, noise(1000)), sent -> System.nanoTime() - start < nanos);
             return records * 1000 / 1e6 / ((System.nanoTime() - start) / 1e9);
         }
     }
@@ -87,36 +89,49 @@ final class Throughput {
     private Outcome run(String topic, String compression, byte[][] values, long warmUp, long measured) {
         Map<String, Object> settings = login.with(settings(bootstrap));
         settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression);
+        return run(settings, withoutKeys(topic, values), warmUp, measured);
+    }
+
+    private static List<ProducerRecord<byte[], byte[]>> withoutKeys(String topic, byte[][] values) {
+        return Stream.of(values)
+                .map(value -> new ProducerRecord<byte[], byte[]>(topic, value))
+                .toList();
+    }
+
+    /** @param samples are sent in turn; their values have the same size */
+    Outcome run(
+            Map<String, Object> settings, List<ProducerRecord<byte[], byte[]>> samples, long warmUp, long measured) {
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-            write(producer, topic, values, warmUp);
+            write(producer, samples, warmUp);
             double cpuBefore = servers.cpuSeconds();
             long start = System.nanoTime();
-            long records = write(producer, topic, values, measured);
+            long records = write(producer, samples, measured);
             double seconds = (System.nanoTime() - start) / 1e9;
             double cpu = servers.cpuSeconds() - cpuBefore;
-            double bytes = (double) records * values[0].length;
+            double bytes = (double) records * samples.get(0).value().length;
             return new Outcome(records / seconds, bytes / 1e6 / seconds, cpu / (bytes / 1e9));
         }
     }
 
     /** Writes so many bytes and returns the number of records, all acknowledged. */
     static long write(KafkaProducer<byte[], byte[]> producer, String topic, int recordSize, long bytes) {
-        return write(producer, topic, noise(recordSize), bytes);
+        return write(producer, withoutKeys(topic, noise(recordSize)), bytes);
     }
 
-    private static long write(KafkaProducer<byte[], byte[]> producer, String topic, byte[][] values, long bytes) {
-        long records = bytes / values[0].length;
-        return write(producer, topic, values, sent -> sent < records);
+    private static long write(
+            KafkaProducer<byte[], byte[]> producer, List<ProducerRecord<byte[], byte[]>> samples, long bytes) {
+        long records = bytes / samples.get(0).value().length;
+        return write(producer, samples, sent -> sent < records);
     }
 
     /** @param goOn takes the number of records that were sent so far */
-    private static long write(
-            KafkaProducer<byte[], byte[]> producer, String topic, byte[][] values, LongPredicate goOn) {
+    static long write(
+            KafkaProducer<byte[], byte[]> producer, List<ProducerRecord<byte[], byte[]>> samples, LongPredicate goOn) {
         AtomicReference<Exception> failure = new AtomicReference<>();
         long i = 0;
         for (; goOn.test(i) && failure.get() == null; i++) {
-            producer.send(new ProducerRecord<>(topic, values[(int) (i % values.length)]), (metadata, exception) -> {
+            producer.send(samples.get((int) (i % samples.size())), (metadata, exception) -> {
                 if (exception != null) {
                     failure.compareAndSet(null, exception);
                 }

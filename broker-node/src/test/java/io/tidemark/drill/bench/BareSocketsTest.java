@@ -17,14 +17,14 @@ class BareSocketsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void runUsesCpuAndLeavesNoFiles(boolean growing) {
-        assertThat(new BareSockets(directory, growing).run(30_000_000)).isPositive();
+        assertThat(new BareSockets(directory, growing).run(0, 30_000_000)).isPositive();
         assertThat(directory).isEmptyDirectory();
     }
 
     @Test
     void bytesAreWrittenThreeTimes() {
         BareSockets bare = new BareSockets(directory, true);
-        assertThat(bare.run(1_000_000)).isPositive();
+        assertThat(bare.run(400_000, 600_000)).isPositive();
         assertThat(bare.bytesWritten()).isEqualTo(3_000_000);
     }
 }
