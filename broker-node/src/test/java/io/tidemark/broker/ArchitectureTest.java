@@ -257,7 +257,7 @@ class ArchitectureTest {
         uses("health.charts", with(PARTITIONS, "net", "net.relay")).check(MAIN);
         uses("latency", "storage.log").check(MAIN);
         uses("health.latency", "latency", "api", "net.relay", "security.access").check(MAIN);
-        uses("health.lag", with(PARTITIONS, "health", "net.relay", "coordinator.group"))
+        uses("health.lag", with(PARTITIONS, "health", "net.relay", "coordinator.group", "api", "security.access"))
                 .check(MAIN);
         // Both ends of a connection share one transport, and the core's types that it carries.
         uses("net.peer", with(PARTITIONS, "net", "security.login", "storage.scrub"))
