@@ -45,6 +45,7 @@
     <paguro.version>3.10.3</paguro.version>
     <slf4j.version>2.0.17</slf4j.version>
     <log4j.version>2.26.1</log4j.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
     <!-- At least 2.21.8, which mends CVE-2026-110879; of the same line as the one that Kafka's jars bring. -->
@@ -174,6 +175,11 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hdrhistogram</groupId>
+        <artifactId>HdrHistogram</artifactId>
+        <version>${hdrhistogram.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
