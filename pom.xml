@@ -38,6 +38,10 @@
     <prometheus.version>1.10.0</prometheus.version>
     <guava.version>33.8.0-jre</guava.version>
     <kafka.version>4.4.0</kafka.version>
+    <!-- The three codecs have the versions that kafka-clients depends on. -->
+    <zstd.version>1.5.7-17</zstd.version>
+    <lz4.version>1.11.2</lz4.version>
+    <snappy.version>1.1.10.7</snappy.version>
     <netty.version>4.2.18.Final</netty.version>
     <tcnative.version>2.0.86.Final</tcnative.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -145,6 +149,21 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>

@@ -114,7 +114,7 @@ final class RequestWorkers implements AutoCloseable {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                Threads.numberedDaemons(name),
+                ThreadScratch.freeing(Threads.numberedDaemons(name)),
                 new ThreadPoolExecutor.DiscardPolicy());
         pool.allowCoreThreadTimeOut(true);
         return pool;

@@ -13,9 +13,10 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Limits the size of the decompressed records of a batch before any other code decompresses them. A few kilobytes can
- * expand to gigabytes, and a length within them can make a reader allocate as much. For ordinary batches the structure
- * of the compressed bytes already proves a sufficient limit. Only other batches are decompressed here, up to the limit.
+ * Limits the size of the decompressed records of a batch before Kafka's validator decompresses them. A few kilobytes
+ * can expand to gigabytes, and a length within them can make a reader allocate as much. For ordinary batches the
+ * structure of the compressed bytes already proves a sufficient limit. Only other batches are decompressed here, up to
+ * the limit.
  */
 final class InflationGuard {
     /** The largest number of bytes to which one byte of deflate or lz4 can expand. */
@@ -25,9 +26,9 @@ final class InflationGuard {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private static final int SNAPPY_HEADER_BYTES = 16;
-    private static final long SNAPPY_MAGIC = 0x82534E4150505900L;
+    static final long SNAPPY_MAGIC = 0x82534E4150505900L;
 
-    private static final int ZSTD_MAGIC = 0xFD2FB528;
+    static final int ZSTD_MAGIC = 0xFD2FB528;
     private static final int ZSTD_SKIPPABLE = 0x184D2A50;
     private static final int ZSTD_MAX_BLOCK = 128 << 10;
 
@@ -101,11 +102,12 @@ final class InflationGuard {
             if (size < 0 || size > in.remaining()) {
                 throw new InvalidRecordException("a snappy chunk announces " + size + " bytes");
             }
-            sum += snappyLength(in.duplicate().limit(in.position() + size));
+            int end = in.limit();
+            sum += snappyLength(in.limit(in.position() + size));
             if (sum > limit) {
                 return sum;
             }
-            in.position(in.position() + size);
+            in.position(in.limit()).limit(end);
         }
         return sum;
     }
@@ -143,7 +145,7 @@ final class InflationGuard {
         boolean singleSegment = (descriptor & 0x20) != 0;
         int contentSizeFlag = (descriptor >> 6) & 3;
         int contentSize = contentSizeFlag == 0 ? (singleSegment ? 1 : 0) : 1 << contentSizeFlag;
-        int dictionary = new int[] {0, 1, 2, 4}[descriptor & 3];
+        int dictionary = (1 << (descriptor & 3)) >> 1; // 0, 1, 2 or 4 bytes
         skip(in, (singleSegment ? 0 : 1) + dictionary + contentSize);
         long sum = 0;
         boolean last = false;

@@ -1,12 +1,13 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.RecordCursor;
 import java.nio.ByteBuffer;
 
 /**
- * Checks the records of an uncompressed batch without creating an object for any of them. Returns true only for a batch
- * that Kafka's validator would append unchanged (R5.20-R5.22). Every other batch is left to that validator, which finds
- * the error or corrects the batch.
+ * Checks the uncompressed or decompressed records of a batch without creating an object for any of them. Returns true
+ * only for a batch that Kafka's validator would append unchanged (R5.20-R5.22). Every other batch is left to that
+ * validator, which finds the error or corrects the batch.
  */
 final class PlainRecords {
     private static final int MAX_VARINT = 5;
@@ -23,31 +24,32 @@ final class PlainRecords {
     }
 
     /**
-     * @param at position of the batch, which is complete and has a matching checksum
+     * @param records all records of a batch whose checksum matches, from position to limit
+     * @param maxRecordBytes highest allowed length of a record
      * @param keyed true if every record must have a key
      * @param earliestMs lowest allowed timestamp of a record
      * @param latestMs highest allowed timestamp of a record
      */
     static boolean areSound(
-            ByteBuffer buffer, int at, BatchHeader header, boolean keyed, long earliestMs, long latestMs) {
+            ByteBuffer records, BatchHeader header, int maxRecordBytes, boolean keyed, long earliestMs, long latestMs) {
         boolean asProduced = header.baseOffset() == 0
-                && (header.attributes() & ~BatchHeader.TRANSACTIONAL) == 0
+                && (header.attributes() & ~(BatchHeader.TRANSACTIONAL | RecordCursor.CODEC_BITS)) == 0
                 && header.count() > 0
                 && header.lastOffsetDelta() == header.count() - 1
                 && (!header.hasProducerId() || header.baseSequence() >= 0)
                 && header.baseTimestamp() >= 0;
         return asProduced
-                && new PlainRecords(buffer, at + BatchHeader.SIZE, at + header.sizeInBytes())
-                        .walk(header, keyed, earliestMs, latestMs);
+                && new PlainRecords(records, records.position(), records.limit())
+                        .walk(header, maxRecordBytes, keyed, earliestMs, latestMs);
     }
 
-    private boolean walk(BatchHeader header, boolean keyed, long earliestMs, long latestMs) {
+    private boolean walk(BatchHeader header, int maxRecordBytes, boolean keyed, long earliestMs, long latestMs) {
         long max = -1;
         for (int i = 0; i < header.count(); i++) {
             long length = varint();
             int recordEnd = at + (int) length;
             // The shortest record has six bytes: attributes, two deltas, two lengths and the number of headers.
-            if (length < 6 || length > end - at) {
+            if (length < 6 || length > maxRecordBytes || length > end - at) {
                 return false;
             }
             at++;

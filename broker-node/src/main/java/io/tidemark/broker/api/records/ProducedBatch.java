@@ -39,8 +39,8 @@ final class ProducedBatch implements ClientBatch {
     /** From this version of Produce on a batch may be compressed with zstd. */
     private static final short ZSTD_VERSION = 7;
     /**
-     * Validation creates an object for each record, some 64 MB for this many. Only a compressed batch of tiny records
-     * can exceed the limit; Kafka's producer splits it when it receives the error.
+     * Kafka's validator creates an object for each record, some 64 MB for this many. Only a compressed batch of tiny
+     * records can exceed the limit; Kafka's producer splits it when it receives the error.
      */
     private static final int MAX_RECORDS = 1_000_000;
     /** Limit of the decompressed records of a batch, unless the topic allows even larger batches. */
@@ -155,10 +155,8 @@ final class ProducedBatch implements ClientBatch {
         }
         try {
             CompressionType source = compression();
-            boolean rebuilt = !kept && target(settings, source).type() != source;
-            long limit = rebuilt ? QUICK_REBUILT_BYTES : QUICK_UNPACKED_BYTES;
-            ByteBuffer packed = records.buffer();
-            return InflationGuard.bound(packed.position(packed.position() + BatchHeader.SIZE), source, limit) > limit;
+            long limit = isRebuilt(settings, source) ? QUICK_REBUILT_BYTES : QUICK_UNPACKED_BYTES;
+            return InflationGuard.bound(body(), source, limit) > limit;
         } catch (RuntimeException e) {
             return false; // The validation fails as quickly, and answers the client.
         }
@@ -169,15 +167,19 @@ final class ProducedBatch implements ClientBatch {
         try {
             check(settings);
             CompressionType source = compression();
-            Compression target = target(settings, source);
-            if (source == CompressionType.NONE && target.type() == source && isSound(settings)) {
-                ByteBuffer batch = records.buffer();
-                BatchHeader.assign(batch, batch.position(), baseOffset, leaderEpoch);
-                return batch;
+            boolean unchanged = !isRebuilt(settings, source) && !settings.logAppendTime();
+            if (unchanged && source == CompressionType.NONE && areSound(body(), Integer.MAX_VALUE, settings)) {
+                return assigned(baseOffset, leaderEpoch);
             }
             long began = System.nanoTime();
             try {
-                return validatedByKafka(settings, source, target, baseOffset, leaderEpoch);
+                if (unchanged && source != CompressionType.NONE) {
+                    ByteBuffer unpacked = Unpacker.ofThread().unpack(body(), source);
+                    if (unpacked != null && areSound(unpacked, settings.maxUnpackedBytes(), settings)) {
+                        return assigned(baseOffset, leaderEpoch);
+                    }
+                }
+                return validatedByKafka(settings, source, target(settings, source), baseOffset, leaderEpoch);
             } finally {
                 outcome.validatedFor(System.nanoTime() - began);
             }
@@ -190,10 +192,8 @@ final class ProducedBatch implements ClientBatch {
             TopicSettings settings, CompressionType source, Compression target, long baseOffset, int leaderEpoch) {
         int maxBytes = settings.log().maxMessageBytes();
         if (source != CompressionType.NONE) {
-            ByteBuffer packed = records.buffer();
-            packed.position(packed.position() + BatchHeader.SIZE);
             long limit = target.type() == CompressionType.NONE ? maxBytes : Math.max(MAX_UNPACKED_BYTES, maxBytes);
-            if (!InflationGuard.fits(packed, source, header.count(), limit, target.type() != source, BUFFERS.get())) {
+            if (!InflationGuard.fits(body(), source, header.count(), limit, target.type() != source, BUFFERS.get())) {
                 throw tooLarge("The records of a batch for " + name + " decompress to more than " + limit + " bytes");
             }
         }
@@ -238,20 +238,31 @@ final class ProducedBatch implements ClientBatch {
                         : new InvalidRecordException("the records cannot be read: " + failure.getMessage(), failure));
     }
 
-    private boolean isSound(TopicSettings settings) {
+    private boolean areSound(ByteBuffer plain, int maxRecordBytes, TopicSettings settings) {
         long now = Time.SYSTEM.milliseconds();
         long latest = settings.timestampAfterMaxMs() > Long.MAX_VALUE - now
                 ? Long.MAX_VALUE
                 : now + settings.timestampAfterMaxMs();
+        long earliest = now - settings.timestampBeforeMaxMs();
+        return PlainRecords.areSound(plain, header, maxRecordBytes, settings.compacted(), earliest, latest);
+    }
+
+    private ByteBuffer assigned(long baseOffset, int leaderEpoch) {
         ByteBuffer batch = records.buffer();
-        return !settings.logAppendTime()
-                && PlainRecords.areSound(
-                        batch,
-                        batch.position(),
-                        header,
-                        settings.compacted(),
-                        now - settings.timestampBeforeMaxMs(),
-                        latest);
+        BatchHeader.assign(batch, batch.position(), baseOffset, leaderEpoch);
+        return batch;
+    }
+
+    /** Returns a new view of the bytes after the header. */
+    private ByteBuffer body() {
+        ByteBuffer batch = records.buffer();
+        return batch.position(batch.position() + BatchHeader.SIZE);
+    }
+
+    /** True if the topic stores batches in another compression than the producer has used. */
+    private static boolean isRebuilt(TopicSettings settings, CompressionType source) {
+        return !settings.compression().equals("producer")
+                && target(settings, source).type() != source;
     }
 
     private CompressionType compression() {

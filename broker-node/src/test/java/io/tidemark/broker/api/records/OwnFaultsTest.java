@@ -35,13 +35,13 @@ class OwnFaultsTest {
         public static void main(String[] arguments) throws IOException {
             ProcessStart.begin();
             byte[] batch = Files.readAllBytes(Path.of(arguments[0]));
-            System.out.println("ERRORS " + validate(batch) + " " + validate(batch));
+            System.out.println("ERRORS " + validate(batch, "producer") + " " + validate(batch, "gzip"));
         }
 
-        private static Errors validate(byte[] batch) {
+        private static Errors validate(byte[] batch, String compression) {
             TopicSettings settings = new TopicSettings(
                     LogSettings.DEFAULTS,
-                    "gzip",
+                    compression,
                     CompressionLevels.DEFAULTS,
                     false,
                     Long.MAX_VALUE,
@@ -51,7 +51,7 @@ class OwnFaultsTest {
             try {
                 ProducedBatch.of(
                                 new TopicPartition("t", 0),
-                                MemoryRecords.readableRecords(ByteBuffer.wrap(batch)),
+                                MemoryRecords.readableRecords(SentBatches.direct(ByteBuffer.wrap(batch))),
                                 FakeCall.ofProduce(),
                                 (error, base, start, time, message, cause) -> {})
                         .validated(settings, 0, 0);

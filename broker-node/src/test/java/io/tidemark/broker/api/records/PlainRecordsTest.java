@@ -3,12 +3,13 @@ package io.tidemark.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.RecordCursor;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.zip.CRC32C;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.PrimitiveRef;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
@@ -38,6 +40,7 @@ class PlainRecordsTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final long BASE = 77;
     private static final int EPOCH = 5;
+    private static final int MAX_RECORD = Integer.MAX_VALUE;
 
     private static ByteBuffer batch(Random random, boolean keyed) {
         List<SimpleRecord> records = new ArrayList<>();
@@ -54,25 +57,35 @@ class PlainRecordsTest {
         ByteBuffer made = MemoryRecords.withIdempotentRecords(
                         Compression.NONE, 9, (short) 1, random.nextInt(100), records.toArray(SimpleRecord[]::new))
                 .buffer();
-        return ByteBuffer.allocateDirect(made.remaining()).put(made).flip();
+        return SentBatches.direct(made);
     }
 
     private static byte[] bytes(Random random) {
         return "x".repeat(random.nextInt(200)).getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static void sign(ByteBuffer batch) {
-        CRC32C crc = new CRC32C();
-        crc.update(batch.duplicate().position(21));
-        batch.putInt(17, (int) crc.getValue());
+    /** Compresses the records, damaged or not, and gives the batch the matching codec, length and checksum. */
+    private static ByteBuffer packed(ByteBuffer plain, CompressionType codec) throws IOException {
+        byte[] body = SentBatches.packed(Compression.of(codec).build(), Utils.toArray(SentBatches.body(plain)));
+        ByteBuffer batch = ByteBuffer.allocateDirect(BatchHeader.SIZE + body.length);
+        batch.put(plain.slice(0, BatchHeader.SIZE)).put(body).flip();
+        batch.putInt(8, batch.limit() - BatchHeader.OVERHEAD);
+        batch.put(22, (byte) ((batch.get(22) & ~RecordCursor.CODEC_BITS) | codec.id));
+        BatchHeader.read(batch, 0).seal(batch);
+        return batch;
     }
 
-    private static boolean sound(ByteBuffer batch, boolean keyed) {
-        return PlainRecords.areSound(batch, 0, BatchHeader.read(batch, 0), keyed, 0, NOW + 10_000);
+    private static boolean sound(ByteBuffer batch, CompressionType codec, boolean keyed) {
+        ByteBuffer records = SentBatches.body(batch);
+        if (codec != CompressionType.NONE) {
+            records = Unpacker.ofThread().unpack(records, codec);
+        }
+        return records != null
+                && PlainRecords.areSound(records, BatchHeader.read(batch, 0), MAX_RECORD, keyed, 0, NOW + 10_000);
     }
 
     /** Returns null if Kafka's validator refuses the batch. */
-    private static ByteBuffer appended(ByteBuffer batch, boolean keyed) {
+    private static ByteBuffer appended(ByteBuffer batch, CompressionType codec, boolean keyed) {
         ByteBuffer copy = ByteBuffer.allocate(batch.remaining());
         copy.put(batch.duplicate()).flip();
         try {
@@ -80,8 +93,8 @@ class PlainRecordsTest {
                             MemoryRecords.readableRecords(copy),
                             new TopicPartition("t", 0),
                             Time.SYSTEM,
-                            CompressionType.NONE,
-                            Compression.NONE,
+                            codec,
+                            Compression.of(codec).build(),
                             keyed,
                             RecordBatch.MAGIC_VALUE_V2,
                             TimestampType.CREATE_TIME,
@@ -99,14 +112,15 @@ class PlainRecordsTest {
     }
 
     @Property(tries = 500, shrinking = ShrinkingMode.OFF)
-    void batchesOfProducersAreAccepted(@ForAll long seed) {
+    void batchesOfProducersAreAccepted(@ForAll long seed, @ForAll CompressionType codec) throws IOException {
         Random random = new Random(seed);
         boolean keyed = random.nextBoolean();
-        assertThat(sound(batch(random, keyed), keyed)).isTrue();
+        assertThat(sound(packed(batch(random, keyed), codec), codec, keyed)).isTrue();
     }
 
-    @Property(tries = 3000, shrinking = ShrinkingMode.OFF)
-    void acceptedBatchIsAppendedUnchangedByKafkasValidator(@ForAll long seed) {
+    @Property(tries = 6000, shrinking = ShrinkingMode.OFF)
+    void acceptedBatchIsAppendedUnchangedByKafkasValidator(@ForAll long seed, @ForAll CompressionType codec)
+            throws IOException {
         Random random = new Random(seed);
         boolean keyed = random.nextBoolean();
         ByteBuffer batch = batch(random, random.nextBoolean());
@@ -116,12 +130,15 @@ class PlainRecordsTest {
             int at = random.nextInt(4) == 0 ? 21 + random.nextInt(40) : 61 + random.nextInt(batch.limit() - 61);
             batch.put(at, (byte) (random.nextBoolean() ? random.nextInt(256) : batch.get(at) + 2 - random.nextInt(5)));
         }
-        sign(batch);
-        if (sound(batch, keyed)) {
-            ByteBuffer kafkas = appended(batch, keyed);
+        batch = packed(batch, codec);
+        if (sound(batch, codec, keyed)) {
+            ByteBuffer kafkas = appended(batch, codec, keyed);
             assertThat(kafkas).as("Kafka's validator takes it").isNotNull();
             BatchHeader.assign(batch, 0, BASE, EPOCH);
             assertThat(kafkas).isEqualTo(batch);
+            assertThat(MemoryRecords.readableRecords(batch).records())
+                    .as("a consumer reads it")
+                    .hasSize(BatchHeader.read(batch, 0).count());
         }
     }
 
@@ -131,11 +148,13 @@ class PlainRecordsTest {
                         Compression.NONE, new SimpleRecord(NOW, "v".getBytes(StandardCharsets.US_ASCII)))
                 .buffer();
         BatchHeader header = BatchHeader.read(batch, 0);
-        assertThat(PlainRecords.areSound(batch, 0, header, false, NOW, NOW)).isTrue();
-        assertThat(PlainRecords.areSound(batch, 0, header, true, NOW, NOW)).isFalse();
-        assertThat(PlainRecords.areSound(batch, 0, header, false, NOW + 1, NOW + 1))
+        assertThat(PlainRecords.areSound(SentBatches.body(batch), header, MAX_RECORD, false, NOW, NOW))
+                .isTrue();
+        assertThat(PlainRecords.areSound(SentBatches.body(batch), header, MAX_RECORD, true, NOW, NOW))
                 .isFalse();
-        assertThat(PlainRecords.areSound(batch, 0, header, false, NOW - 1, NOW - 1))
+        assertThat(PlainRecords.areSound(SentBatches.body(batch), header, MAX_RECORD, false, NOW + 1, NOW + 1))
+                .isFalse();
+        assertThat(PlainRecords.areSound(SentBatches.body(batch), header, MAX_RECORD, false, NOW - 1, NOW - 1))
                 .isFalse();
     }
 }

@@ -24,6 +24,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -79,7 +80,7 @@ class ProducedBatchFuzzTest {
             return;
         }
         int flags = input[0];
-        ByteBuffer batch = ByteBuffer.allocate(input.length - 1);
+        ByteBuffer batch = ByteBuffer.allocateDirect(input.length - 1);
         batch.put(input, 1, input.length - 1).flip();
         if ((flags & 1) != 0 && batch.remaining() >= BatchHeader.SIZE) {
             batch.putInt(8, batch.remaining() - BatchHeader.OVERHEAD).put(16, (byte) 2);
@@ -156,7 +157,7 @@ class ProducedBatchFuzzTest {
 
     /**
      * The first byte chooses the compression. Data that is accepted without decompression expands to no more than its
-     * computed limit.
+     * computed limit, and data that {@link Unpacker} accepts is read alike by Kafka.
      */
     @Timeout(120)
     @MethodSource("packed")
@@ -168,6 +169,7 @@ class ProducedBatchFuzzTest {
         long limit = 1 << 20;
         CompressionType codec = CompressionType.forId(Math.floorMod(input[0], CompressionType.values().length));
         ByteBuffer packed = ByteBuffer.wrap(input, 1, input.length - 1).slice();
+        SentBatches.unpacksLikeKafka(codec, Utils.toArray(packed));
         Proportion.hold(input.length, BYTES_PER_BYTE, () -> {
             try {
                 if (!InflationGuard.fits(packed, codec, 1, limit, (input[0] & 64) != 0, BufferSupplier.NO_CACHING)) {

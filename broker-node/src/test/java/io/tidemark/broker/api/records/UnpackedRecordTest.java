@@ -55,9 +55,11 @@ class UnpackedRecordTest {
         for (int i = 0; i < sizes.length; i++) {
             records[i] = new SimpleRecord(System.currentTimeMillis(), new byte[sizes[i]]);
         }
+        ByteBuffer batch = MemoryRecords.withRecords(Compression.of(codec).build(), records)
+                .buffer();
         return ProducedBatch.of(
                         new TopicPartition("t", 0),
-                        MemoryRecords.withRecords(Compression.of(codec).build(), records),
+                        MemoryRecords.readableRecords(SentBatches.direct(batch)),
                         FakeCall.ofProduce(),
                         (error, base, start, time, message, cause) -> {})
                 .validated(SETTINGS, 0, 1);

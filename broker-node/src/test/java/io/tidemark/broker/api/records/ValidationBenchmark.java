@@ -6,9 +6,8 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -31,13 +30,13 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 2)
 @Fork(1)
 public class ValidationBenchmark {
-    private static final int BATCH_BYTES = 64 << 10;
     private static final TopicPartition NAME = new TopicPartition("bench", 0);
 
-    @Param({"100", "1000"})
-    private int recordBytes;
+    /** JSON records of about 330 bytes: 50 fill a batch of the default producer, and 200 one of 64 KB. */
+    @Param({"1", "10", "50", "200"})
+    private int records;
 
-    @Param({"none", "lz4"})
+    @Param({"none", "lz4", "zstd", "snappy", "gzip"})
     private String compression;
 
     private final TopicSettings settings = TopicSettings.defaults(LogSettings.DEFAULTS);
@@ -46,14 +45,7 @@ public class ValidationBenchmark {
 
     @Setup
     public void make() {
-        SimpleRecord[] records = new SimpleRecord[BATCH_BYTES / recordBytes];
-        for (int i = 0; i < records.length; i++) {
-            records[i] = new SimpleRecord(System.currentTimeMillis(), new byte[recordBytes]);
-        }
-        ByteBuffer heap = MemoryRecords.withRecords(Compression.of(compression).build(), records)
-                .buffer();
-        // Frames from the network are direct buffers.
-        batch = ByteBuffer.allocateDirect(heap.remaining()).put(heap).flip();
+        batch = SentBatches.json(CompressionType.forName(compression), records);
         call = FakeCall.ofProduce();
     }
 
