@@ -120,6 +120,8 @@ final class ChartWiring implements Part {
     @Override
     public void close() {
         threads.shutdown();
-        Uninterruptibles.awaitTerminationUninterruptibly(threads, CLOSE);
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(threads, CLOSE)) {
+            LOG.info("the broker stops before its charts are stored, so they may lack the last seconds");
+        }
     }
 }

@@ -141,6 +141,7 @@ class PlantedCausesTest {
 
     /** A fast machine collects this small heap in less than 50 ms, so this test also changes the limit of a running broker. */
     @Test
+    @SuppressWarnings("BanJNDI") // JMX reaches only the broker that this test has started.
     void forcedCollection() throws Exception {
         topic("collection", Map.of(), 2, 1);
         VirtualMachine broker = VirtualMachine.attach(pid(2));

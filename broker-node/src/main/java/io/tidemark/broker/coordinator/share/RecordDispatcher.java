@@ -9,7 +9,6 @@ import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Carries out each {@link ShareEffect.Read} for a {@link ShareHost}: reads the log for the member whose turn it is,
@@ -23,22 +22,25 @@ final class RecordDispatcher {
     /** A larger read is verified on another thread. */
     private static final int MOST_BYTES_ON_LOOP = 1 << 20;
 
+    /** The way to the core, whose effects the {@link ShareHost} carries out. */
+    interface Core {
+        /** Returns the first effect of the event, or null. */
+        ShareEffect step(ShareEvent event);
+    }
+
     private final SharePlace place;
     private final ShareCounts counts;
-    private final Function<ShareEvent, ShareEffect> step;
+    private final Core core;
     private final Runnable proceed;
 
     /** An estimate from the last read, which sizes the next one. */
     private long bytesPerRecord = 1 << 10;
 
-    /**
-     * @param step passes an event to the core, and returns its first effect or null
-     * @param proceed lets the core call the next member
-     */
-    RecordDispatcher(SharePlace place, ShareCounts counts, Function<ShareEvent, ShareEffect> step, Runnable proceed) {
+    /** @param proceed lets the core call the next member */
+    RecordDispatcher(SharePlace place, ShareCounts counts, Core core, Runnable proceed) {
         this.place = place;
         this.counts = counts;
-        this.step = step;
+        this.core = core;
         this.proceed = proceed;
     }
 
@@ -119,7 +121,7 @@ final class RecordDispatcher {
             if (batches == null) {
                 place.partition().damage().met(turn.offer().first());
                 refuse(ErrorCode.KAFKA_STORAGE_ERROR);
-            } else if (step.apply(batches.event(member, order.demand())) instanceof ShareEffect.Acquired acquired) {
+            } else if (core.step(batches.event(member, order.demand())) instanceof ShareEffect.Acquired acquired) {
                 bytesPerRecord = batches.bytesPerRecord();
                 List<Run> ranges = acquired.ranges();
                 counts.acquired(place.loop().now().ms() - begunMs);
@@ -142,7 +144,7 @@ final class RecordDispatcher {
         }
 
         private void end(ShareEvent.ReadEnded outcome, MemberSlot.Served served) {
-            step.apply(outcome);
+            core.step(outcome);
             then.accept(served);
             proceed.run();
         }
