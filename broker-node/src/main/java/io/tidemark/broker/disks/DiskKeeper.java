@@ -127,7 +127,7 @@ public final class DiskKeeper {
     /** Before this time of the monotonic clock, the keeper orders no move of its own. */
     private long evenFromMs = Long.MIN_VALUE;
     /** True while {@link DiskEqualizer} is in the middle of closing a gap between two disks. */
-    private boolean evening;
+    private boolean equalizing;
     /** The moves that may follow the running one. */
     private Deque<PartitionId> due = new ArrayDeque<>();
 
@@ -301,8 +301,8 @@ public final class DiskKeeper {
                 look.serving().values().stream()
                         .map(one -> DriveStates.state(one, this::isCordoned))
                         .toList(),
-                evening);
-        evening &= !uneven.isEmpty();
+                equalizing);
+        equalizing &= !uneven.isEmpty();
         return uneven;
     }
 
@@ -398,8 +398,8 @@ public final class DiskKeeper {
                                                             .room(),
                                                     replica.bytes())),
                             ReplicaOnDisk::bytes));
-            evening = best.isPresent();
-            if (evening) {
+            equalizing = best.isPresent();
+            if (equalizing) {
                 LOG.info(
                         "{} is {} % full and {} only {} %: moving a replica",
                         pair.from().name(),
