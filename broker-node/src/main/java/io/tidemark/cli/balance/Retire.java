@@ -76,7 +76,7 @@ public final class Retire extends ClientCommand {
                 .ifPresent(broker -> terminal.note("broker " + id + " gives away "
                         + Text.count(broker.replicas(), "replica") + "; that goes on after Ctrl-C"));
         waitUntilEmpty(calls, /* mayRun= */ true);
-        Optional<Inventory> inventory = inventory();
+        Optional<Inventory> inventory = inventory(cluster);
         Optional<Inventory.Broker> listed =
                 inventory.isEmpty() ? Optional.empty() : inventory.get().broker(id);
         if (listed.isPresent() && listed.get().running()) {

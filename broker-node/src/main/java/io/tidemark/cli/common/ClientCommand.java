@@ -1,9 +1,10 @@
 package io.tidemark.cli.common;
 
-import com.google.common.base.Splitter;
+import io.tidemark.config.HostPort;
 import io.tidemark.config.SavedText;
 import io.tidemark.model.codec.Json;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import picocli.CommandLine.Model.CommandSpec;
@@ -127,13 +129,12 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns the inventory that the launcher has found, if it lists one of the bootstrap servers. The client's properties
-     * can name another cluster, and a command for that one must not stop this inventory's nodes.
+     * Returns the inventory that the launcher has found, if it describes this cluster. The client's properties can name
+     * another cluster, and a command for that one must not stop this inventory's nodes.
      */
-    protected Optional<Inventory> inventory() {
+    protected Optional<Inventory> inventory(Cluster cluster) throws IOException {
         String listed = terminal.variable("TIDEMARK_FOUND_BOOTSTRAP");
-        Splitter addresses = Splitter.on(',').trimResults();
-        if (listed == null || Collections.disjoint(addresses.splitToList(listed), addresses.splitToList(servers))) {
+        if (listed == null || !isListed(cluster, Reachability.parse(listed))) {
             return Optional.empty();
         }
         List<String> script = new ArrayList<>(List.of(terminal.variable("TIDEMARK_FOUND_SCRIPT")));
@@ -144,6 +145,22 @@ public abstract class ClientCommand implements Callable<Integer> {
             script.addAll(List.of("--data", data));
         }
         return Optional.of(new Inventory(Path.of(terminal.variable("TIDEMARK_FOUND_INVENTORY")), script, terminal));
+    }
+
+    /**
+     * True if the inventory's brokers belong to this cluster. A client may reach them under another name or on another
+     * listener; then the cluster id and a host must match, because a copy of the cluster elsewhere can have the same id.
+     */
+    private boolean isListed(Cluster cluster, List<HostPort> brokers) throws IOException {
+        if (!Collections.disjoint(brokers, Reachability.parse(servers))) {
+            return true;
+        }
+        Path id = Path.of(terminal.variable("TIDEMARK_FOUND_DATA"), "cluster.id");
+        List<String> hosts = brokers.stream().map(HostPort::host).toList();
+        DescribeClusterResult reached = cluster.admin.describeCluster();
+        return Files.isReadable(id)
+                && Files.readString(id).strip().equals(cluster.await(reached.clusterId()))
+                && cluster.await(reached.nodes()).stream().anyMatch(node -> hosts.contains(node.host()));
     }
 
     private static Map<String, String> read(String file) throws IOException {

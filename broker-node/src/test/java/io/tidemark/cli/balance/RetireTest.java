@@ -7,6 +7,7 @@ import io.tidemark.docs.ScratchTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,19 +19,24 @@ class RetireTest {
     private Path tree;
 
     private ScratchTree shell;
+    private Path inventory;
 
     @AfterEach
     void stopCluster() throws Exception {
         shell.stopCluster();
     }
 
-    @Test
-    void runningAndDeadBrokersLeaveTheClusterAndOnlyItsInventory() throws Exception {
+    @BeforeEach
+    void startCluster() throws Exception {
         shell = new ScratchTree(tree);
-        Path inventory = tree.resolve("config/local-3x3.conf");
+        inventory = tree.resolve("config/local-3x3.conf");
         Files.writeString(inventory, Files.readString(inventory).replaceAll("(?m)^(10[23]|set all m).*\n", ""));
         tidemark(0, "cluster format");
         tidemark(0, "cluster up");
+    }
+
+    @Test
+    void runningAndDeadBrokersLeaveTheClusterAndOnlyItsInventory() throws Exception {
         tidemark(0, "topic create orders -p 3 -r 1");
         tidemark(0, "produce orders --partition 0 <<<kept");
         String leader = tidemark(0, "topic describe orders | awk '$1 == \"0\" { printf $2 }'");
@@ -54,6 +60,20 @@ class RetireTest {
                 .contains("broker " + dead + " is retired and unregistered");
         assertThat(copy).content().contains("# retired: " + dead);
         assertThat(inventory).content().doesNotContain("# retired: " + dead);
+    }
+
+    @Test
+    void inventoryIsRecognizedUnderAnotherAddressOnlyByItsClusterId() throws Exception {
+        String alias = " -X bootstrap.servers=$(scripts/tidemark cluster bootstrap | sed s/127.0.0.1/localhost/g)";
+        tidemark(0, "cluster kill 2");
+        tidemark(0, "cluster kill 3");
+
+        tidemark(0, "retire 3 --wait" + alias);
+        assertThat(inventory).content().contains("# retired: 3");
+
+        Files.writeString(tree.resolve("data/local-3x3/cluster.id"), "another\n");
+        tidemark(0, "retire 2 --wait" + alias);
+        assertThat(inventory).content().doesNotContain("# retired: 2");
     }
 
     private String tidemark(int status, String arguments) throws Exception {
