@@ -372,6 +372,20 @@ class ConsoleAccessTest {
     }
 
     @Test
+    void refusalToRetireNamesATopicOnlyToAUserWhoMayDescribeIt() throws Exception {
+        ConsoleClient operator =
+                cluster.addUser("operator", allow("operator", AclOperation.ALTER, CLUSTER, "kafka-cluster"));
+        assertThat(USERS.get("admin")
+                        .call("POST", "brokers/1/retirement", "{'confirm':'1'}")
+                        .text())
+                .containsPattern("topic \\S+ has a replication factor of 3");
+        assertThat(operator.call("POST", "brokers/1/retirement", "{'confirm':'1'}")
+                        .text())
+                .contains("broker 1 cannot retire", "add a broker")
+                .doesNotContainPattern("topic \\S+ has");
+    }
+
+    @Test
     void onlyTheUserWhoDeletedATopicRestoresItAndOnlyUnderItsName() throws Exception {
         Function<String, AclBinding> all = user -> new AclBinding(
                 new ResourcePattern(ResourceType.TOPIC, "team", PatternType.PREFIXED),

@@ -39,4 +39,9 @@ public interface OwnHandler {
     default QuorumCommand order(Rights rights, String client, String verb, String value) {
         throw Errors.INVALID_REQUEST.exception("this resource can only be described");
     }
+
+    /** Returns the text that the client may read of the reason for which the controllers found a command invalid. */
+    default String refusal(Rights rights, QuorumCommand command, String reason) {
+        return reason;
+    }
 }

@@ -48,6 +48,19 @@ public record BalanceHandler(Supplier<ClusterImage> image, QuorumMembership cont
         return new QuorumCommand.RetireBroker(broker, verb.equals(OwnResource.RETIRE), client);
     }
 
+    /** The controllers know no rights, and name any topic that has too many replicas for a retirement. */
+    @Override
+    public String refusal(Rights rights, QuorumCommand command, String reason) {
+        ClusterImage now = image.get();
+        if (!(command instanceof QuorumCommand.RetireBroker retire) || rights.seesEverything(now)) {
+            return reason;
+        }
+        return "broker " + retire.brokerId()
+                + (retire.retiring() && now.broker(retire.brokerId()) != null
+                        ? " cannot retire: too few brokers would stay for the replicas; first add a broker"
+                        : " is not registered");
+    }
+
     private void requireLevel() {
         String tooOld = MetadataLevel.balancerProblem(image.get().level());
         if (tooOld != null) {

@@ -8,6 +8,7 @@ import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.OwnHandler;
 import io.tidemark.broker.api.OwnHandlers;
 import io.tidemark.broker.net.Call;
+import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource.Type;
@@ -128,17 +130,17 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
             }
             try {
                 handler.authorize(call.rights(), AclOperation.ALTER);
-                submit(
-                        call,
-                        asked,
-                        handler.order(call.rights(), QuorumRequest.requester(call), order.name(), order.value()));
+                Rights rights = call.rights();
+                QuorumCommand command =
+                        handler.order(rights, QuorumRequest.requester(call), order.name(), order.value());
+                submit(call, asked, command, reason -> handler.refusal(rights, command, reason));
             } catch (ApiException refusal) {
                 respond(call, asked, Errors.forException(refusal), refusal.getMessage());
             }
         };
     }
 
-    private void submit(Call call, AlterConfigsResource asked, QuorumCommand command) {
+    private void submit(Call call, AlterConfigsResource asked, QuorumCommand command, UnaryOperator<String> visible) {
         quorum.submit(command, TIMEOUT_MS, (answer, failure) -> {
             if (answer == null) {
                 respond(
@@ -147,7 +149,10 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
                         Errors.REQUEST_TIMED_OUT,
                         "the controllers did not answer in time: the change may or may not have been made");
             } else if (answer.error() == ErrorCode.UNFINISHED) {
-                submit(call, asked, command);
+                submit(call, asked, command, visible);
+            } else if (answer.error() == ErrorCode.INVALID_REQUEST
+                    && answer.reply() instanceof QuorumReply.Refused refused) {
+                respond(call, asked, Errors.INVALID_REQUEST, visible.apply(refused.message()));
             } else {
                 respond(
                         call,
