@@ -7,7 +7,7 @@
 #       static_configs:
 #         - targets: ["kafka-1:10092", "kafka-2:10092", "controller-1:10101"]
 #
-# scripts/cluster.sh health-address N prints the address of node N. docs/reference/metrics.md explains the metrics.
+# tidemark cluster health-address N prints the address of node N. docs/reference/metrics.md explains the metrics.
 groups:
   - name: tidemark
     rules:
