@@ -49,7 +49,7 @@ public final class Reception {
         apis = handler;
     }
 
-    /** Registers the handler of a question. It may wait for the partition loops, but not for another broker. */
+    /** Registers the handler of a question. It may wait for the partition loops, and for another broker only below a second. */
     public <Q, A> void answer(Question<Q, A> question, Function<Q, CompletableFuture<A>> work) {
         Check.that(
                 answerers.put(question.id(), new Answerer<>(question, work)) == null, "each question has its own id");
