@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the edit of an inventory, in the forms in which editors save one. */
-@Tag("core")
+@Tag("cluster")
 class InventoryTest {
     /** The mark belongs at the "@". */
     @ParameterizedTest

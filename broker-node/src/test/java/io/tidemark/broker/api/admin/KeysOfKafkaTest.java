@@ -42,6 +42,7 @@ class KeysOfKafkaTest {
             "log.durability",
             "log.scrub.interval.ms",
             "replica.slow.time.min.ms",
+            "request.slow.ms",
             "security.strict",
             "share.version",
             "ssl.engine",
