@@ -387,6 +387,6 @@ class CommandsTest {
                 .isEqualTo(3_600_000);
         assertThat(run(0, "latency --client=a&since=%+?ü").out).startsWith("No request of client a&since=%+?ü was");
         assertThat(run(0, "latency --client=" + "€".repeat(40_000)).out).startsWith("No request of client €");
-        assertThat(run(0, "latency --topic=mistyped").out).contains("topic mistyped does not exist");
+        assertThat(run(1, "latency --topic=mistyped").err).contains("topic mistyped does not exist");
     }
 }

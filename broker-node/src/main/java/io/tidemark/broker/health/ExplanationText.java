@@ -283,7 +283,7 @@ final class ExplanationText {
     private static void followership(Explanation why, StringBuilder text) {
         Explanation.Followership follower = why.followership();
         String doing = switch (follower.activity()) {
-            case FETCHING -> "fetches from " + follower.fetchOffset();
+            case FETCHING -> "fetches from offset " + follower.fetchOffset();
             case TRUNCATING -> "is truncating its log to match the leader's";
             case ASKING -> "is asking the leader where its log starts and ends";
             case DELAYED -> "fetches again from " + follower.fetchOffset() + " in " + time(follower.delayedForMs());
@@ -298,7 +298,7 @@ final class ExplanationText {
             long lag = Math.max(0, follower.leaderMark() - why.logEnd());
             line(
                     text,
-                    "the leader's high watermark was " + follower.leaderMark() + " " + time(follower.toldAgoMs())
+                    "the leader's high watermark was " + follower.leaderMark() + ", " + time(follower.toldAgoMs())
                             + " ago; "
                             + (lag == 0
                                     ? "this replica has all records below it"

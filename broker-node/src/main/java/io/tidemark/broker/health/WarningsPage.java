@@ -113,7 +113,8 @@ public final class WarningsPage implements Page {
                     + session.sessionMs()
                     + (session.marginMs(now) > 0
                             ? " ms would have expired " + session.marginMs(now) + " ms later"
-                            : " ms is shorter than that"));
+                            : " ms is shorter than that")
+                    + ". They were late, or this broker stood still");
         }
     }
 }

@@ -89,8 +89,9 @@ public final class Latency extends ClientCommand {
         String slow = kind.slow() == 0
                 ? "none slow"
                 : String.format(Locale.ROOT, "%,d slow (%d ms or more)", kind.slow(), slowMs);
-        return all + ", median " + Quantities.millis(kind.medianMs()) + ", p99 " + Quantities.millis(kind.p99Ms())
-                + (topic == null && client == null ? "; " : "; of the selected ones ") + slow;
+        boolean selects = topic != null || client != null;
+        return all + (selects ? " of all topics and clients" : "") + ", median " + Quantities.millis(kind.medianMs())
+                + ", p99 " + Quantities.millis(kind.p99Ms()) + (selects ? "; of the selected ones " : "; ") + slow;
     }
 
     private static String slowest(LatencySummary.Slow slow) {

@@ -7,6 +7,7 @@ import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.LatencySummary;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** Serves {@code /api/v1/latency}: the slow requests of all brokers and their causes, as {@code tidemark latency} has them. */
 record LatencyApi(Backend backend) {
@@ -20,7 +21,7 @@ record LatencyApi(Backend backend) {
         try {
             return new LatencySurvey(backend.brokerId(), backend.image(), backend.questions())
                     .take(LatencySurvey.wanted(name -> request.text(name, null)), PATIENCE_MS);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | InvalidRequestException e) {
             throw new Refusal(400, e.getMessage());
         }
     }

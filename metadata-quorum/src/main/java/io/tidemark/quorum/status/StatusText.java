@@ -60,9 +60,8 @@ final class StatusText {
                 .forEach((id, why) -> out.println(
                         "broker " + id + " " + why + ": its death may be noticed only when its session times out"));
         out.println();
-        out.printf(
-                "%d topics, %d partitions%n",
-                status.image().topics().size(), status.partitions().size());
+        out.println(Quantities.count(status.image().topics().size(), "topic") + ", "
+                + Quantities.count(status.partitions().size(), "partition"));
         status.impacts().forEach(impact -> out.println(impact.words()));
         status.counts().problems().forEach(out::println);
         printSome(status.partitions().stream()

@@ -70,7 +70,7 @@ class StatusMainTest {
                             "active",
                             "follower",
                             "127.0.0.1:" + listener.getLocalPort(),
-                            "1 topics, 2 partitions" + System.lineSeparator());
+                            "1 topic, 2 partitions" + System.lineSeparator());
             assertThat(run(quorum, "--json").output())
                     .contains("\"healthy\":true", "\"leader\":" + leader, "\"partitions\":2", "\"offline\":[]");
             assertThat(run(quorum, "--roll-order", "1,101,102,103").output().lines())

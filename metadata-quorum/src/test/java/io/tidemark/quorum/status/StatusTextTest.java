@@ -153,7 +153,7 @@ class StatusTextTest {
                         3           127.0.0.1:9003        0        1         -          -          0.1             -         -           in service
                         4           127.0.0.1:9004        0        1         -          -          0.1             -         -           in service
 
-                        1 topics, 3 partitions
+                        1 topic, 3 partitions
                         acks=all refused on 2 partitions: 1 in sync, min ISR 2; broker 2 stopped in order at 17:53:06 (orders-0, orders-1)
                           orders-0: leader 1, leader epoch 0, ISR [1], ELR [], min ISR 2, replicas [1, 2], partition epoch 0, floor unknown
                           orders-1: leader 1, leader epoch 0, ISR [1], ELR [], min ISR 2, replicas [1, 2], partition epoch 0, floor unknown

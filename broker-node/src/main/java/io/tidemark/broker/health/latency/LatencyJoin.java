@@ -48,12 +48,11 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
     /** The waits of all leaders for one follower are one line. All other causes have a line for each broker. */
     private record Subject(int broker, Culprit culprit) {}
 
-    /** @param remarks the first of the notes */
-    LatencySummary summary(String... remarks) {
+    LatencySummary summary() {
         long slowMs =
                 reports.values().stream().mapToLong(LatencyReport::slowMs).min().orElse(0);
         List<LatencySummary.Kind> kinds = kinds(any -> true);
-        List<String> notes = new ArrayList<>(List.of(remarks));
+        List<String> notes = new ArrayList<>();
         missing.values().forEach(why -> notes.add(why + "; its requests are missing"));
         reports.forEach((broker, report) -> {
             long unnamed = report.kinds().stream().mapToLong(OfKind::unnamed).sum();
@@ -224,7 +223,8 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
 
     private String withoutStall(int follower, List<Spell> waits) {
         if (!reports.containsKey(follower)) {
-            return missing.getOrDefault(follower, "broker " + follower + " has left the cluster");
+            return "the reason is unknown, because now "
+                    + missing.getOrDefault(follower, "broker " + follower + " is no longer registered");
         }
         boolean restarted = Collections.max(waits, Comparator.comparingDouble(Spell::totalMs))
                         .fromAgeMs()

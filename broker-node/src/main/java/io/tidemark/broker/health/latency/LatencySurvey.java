@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Asks all brokers for their slow requests and stalls, for the command, the console and {@code why}. Its calls block. */
 public record LatencySurvey(int brokerId, Supplier<ClusterImage> image, Relay relay) {
@@ -34,7 +35,11 @@ public record LatencySurvey(int brokerId, Supplier<ClusterImage> image, Relay re
         return new Wanted(sinceMs, parameters.apply("topic"), -1, parameters.apply("client"));
     }
 
-    /** @param patienceMs a broker that takes longer is named as missing */
+    /**
+     * Throws InvalidRequestException for an unknown topic.
+     *
+     * @param patienceMs a broker that takes longer is named as missing
+     */
     public LatencySummary take(Wanted wanted, long patienceMs) {
         Map<Integer, Reply<LatencyReport>> replies = new TreeMap<>();
         Map<Integer, String> missing = new TreeMap<>();
@@ -53,9 +58,15 @@ public record LatencySurvey(int brokerId, Supplier<ClusterImage> image, Relay re
                 missing.put(broker, e.getMessage());
             }
         });
-        LatencyJoin join = new LatencyJoin(wanted, reports, missing);
-        return wanted.topic() == null || image.get().topic(wanted.topic()) != null
-                ? join.summary()
-                : join.summary("topic " + wanted.topic() + " does not exist");
+        LatencySummary summary = new LatencyJoin(wanted, reports, missing).summary();
+        // A deleted topic may still have slow requests.
+        if (wanted.topic() != null
+                && wanted.partition() < 0
+                && image.get().topic(wanted.topic()) == null
+                && summary.kinds().stream().allMatch(kind -> kind.slow() == 0)) {
+            throw Errors.INVALID_REQUEST.exception(
+                    "topic " + wanted.topic() + " does not exist; 'tidemark topic list' shows all");
+        }
+        return summary;
     }
 }

@@ -106,7 +106,7 @@ const REMEDIES = {
   STUCK: "Look at the consumer's log, and at the record at that offset.",
   HELD: "Consumers with read_committed go on when that transaction ends or times out.",
   STOPPED: "The group has no members; start a consumer.",
-  SLOW: "Add consumers, or make them faster.",
+  SLOW: "Make the consumers faster, or add some if each has several partitions.",
 };
 
 function Verdict({ progress }) {

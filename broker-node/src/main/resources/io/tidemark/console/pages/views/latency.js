@@ -58,7 +58,7 @@ export function Latency() {
     ),
     loaded(result, ({ verdict, kinds, notes }) => [
       h(Notice, { tone: kinds[0]?.slow ? "warn" : "good" }, verdict),
-      kinds.length > 0 && h(Figures, { items: kinds.map(figure) }),
+      !topic && !client && kinds.length > 0 && h(Figures, { items: kinds.map(figure) }),
       kinds.filter((kind) => kind.slow > 0).map((kind) => details(kind, since)),
       notes.map((note) => h("p.muted", null, note)),
     ]),

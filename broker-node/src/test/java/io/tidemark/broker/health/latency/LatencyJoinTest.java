@@ -72,7 +72,7 @@ class LatencyJoinTest {
                         Map.of(1, leader.times.report(ALL, leader.now, 0)),
                         Map.of(3, "broker 3 is out of service"))
                 .summary();
-        assertThat(summary.verdict()).endsWith("; broker 3 is out of service");
+        assertThat(summary.verdict()).endsWith("; the reason is unknown, because now broker 3 is out of service");
         assertThat(summary.notes()).containsExactly("broker 3 is out of service; its requests are missing");
     }
 
