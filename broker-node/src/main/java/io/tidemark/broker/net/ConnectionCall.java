@@ -230,7 +230,8 @@ final class ConnectionCall implements Call {
                 responseHeader.data(),
                 responseHeader.headerVersion(),
                 response.data(),
-                body.version());
+                body.version(),
+                workers == null && connection.responses().hasOnlyOne());
         allowance.workEnds(began);
         return parts;
     }

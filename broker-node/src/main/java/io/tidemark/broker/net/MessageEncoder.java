@@ -19,9 +19,15 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Encodes a header and a message for a channel: one buffer with the length and all fields, split where records are
- * inserted. Records are not copied.
+ * inserted. Only small file regions are copied into that buffer: one read costs less than a sendfile and a further write.
  */
 public final class MessageEncoder {
+    /** The most bytes of one partition that are copied. */
+    static final int SMALL_BYTES = 8 << 10;
+
+    /** Records are copied until the buffer has this size. */
+    static final int FULL_BYTES = 64 << 10;
+
     private MessageEncoder() {}
 
     /**
@@ -31,11 +37,23 @@ public final class MessageEncoder {
      */
     public static List<Object> encode(
             ByteBufAllocator allocator, Message header, short headerVersion, Message body, short bodyVersion) {
+        return encode(allocator, header, headerVersion, body, bodyVersion, false);
+    }
+
+    /** @param copies true if small file regions may be copied */
+    static List<Object> encode(
+            ByteBufAllocator allocator,
+            Message header,
+            short headerVersion,
+            Message body,
+            short bodyVersion,
+            boolean copies) {
         ObjectSerializationCache cache = new ObjectSerializationCache();
         MessageSizeAccumulator size = new MessageSizeAccumulator();
         header.addSize(size, cache, headerVersion);
         body.addSize(size, cache, bodyVersion);
-        Output output = new Output(allocator.directBuffer(4 + size.sizeExcludingZeroCopy()));
+        int likelyBytes = Math.min(size.totalSize(), size.sizeExcludingZeroCopy() + (copies ? SMALL_BYTES : 0));
+        Output output = new Output(allocator.directBuffer(4 + likelyBytes), copies);
         try {
             output.writeInt(size.totalSize());
             header.write(output, cache, headerVersion);
@@ -63,11 +81,16 @@ public final class MessageEncoder {
 
     private static final class Output implements Writable {
         private final ByteBuf fields;
+        private final boolean copies;
         private final List<BaseRecords> records = new ArrayList<>();
         /** The number of field bytes before each of {@link #records}. */
         private final List<Integer> positions = new ArrayList<>();
 
-        Output(ByteBuf fields) {
+        /** These are released last, because the message keeps all its records if the encoding fails. */
+        private final List<RegionRecords> copied = new ArrayList<>();
+
+        Output(ByteBuf fields, boolean copies) {
+            this.copies = copies;
             this.fields = fields;
         }
 
@@ -85,6 +108,7 @@ public final class MessageEncoder {
                 }
             }
             addFields(parts, from, fields.writerIndex());
+            copied.forEach(RegionRecords::release);
             return parts;
         }
 
@@ -100,7 +124,12 @@ public final class MessageEncoder {
             if (!(value instanceof RegionRecords) && !(value instanceof MemoryRecords)) {
                 throw new IllegalArgumentException("records of this kind cannot be sent: " + value.getClass());
             }
-            if (value.sizeInBytes() > 0) {
+            if (copies
+                    && value instanceof RegionRecords regions
+                    && value.sizeInBytes() <= Math.min(SMALL_BYTES, FULL_BYTES - fields.writerIndex())
+                    && regions.copyTo(fields)) {
+                copied.add(regions);
+            } else if (value.sizeInBytes() > 0) {
                 records.add(value);
                 positions.add(fields.writerIndex());
             }

@@ -1,5 +1,7 @@
 package io.tidemark.broker.net;
 
+import io.netty.buffer.ByteBuf;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -42,6 +44,26 @@ public final class RegionRecords implements BaseRecords {
             Utils.readFullyOrFail(region.channel(), copy, region.position(), "records");
         }
         return MemoryRecords.readableRecords(copy.flip());
+    }
+
+    /**
+     * Appends the records, which a read has just found in the page cache. Returns false, and appends nothing, if a file is
+     * short or unreadable; the attempt to send its region then ends the connection.
+     */
+    boolean copyTo(ByteBuf target) {
+        int start = target.writerIndex();
+        try {
+            for (int i = 0; i < regions.size(); i++) {
+                RegionSource region = regions.get(i);
+                if (target.writeBytes(region.channel(), region.position(), region.length()) != region.length()) {
+                    throw new EOFException();
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            target.writerIndex(start);
+            return false;
+        }
     }
 
     /** Releases the regions without sending them. */

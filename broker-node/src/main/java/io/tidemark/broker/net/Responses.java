@@ -260,6 +260,11 @@ final class Responses implements LoopHost.Flushable {
         return unsent;
     }
 
+    /** True if one request is outstanding. Only its records are copied, so a client that does not read holds few. */
+    boolean hasOnlyOne() {
+        return outstandingCalls == 1;
+    }
+
     /** True if all responses have reached the socket. */
     boolean allSent() {
         return outstandingCalls == 0;

@@ -26,6 +26,10 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
     static final ThreadLocal<ByteBuffer> BUFFER =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(VERIFIED_AT_ONCE));
 
+    /** For the headers near the end of a log, which every read of small batches needs. */
+    private static final ThreadLocal<ByteBuffer> NEAR_BUFFER =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BatchScanner.NEAR));
+
     /**
      * A read in a segment that has {@code size} bytes and ends at offset {@code segmentEnd}: batches from the one that
      * contains {@code offset} on, which end at or below {@code bound} and have at most {@code maxBytes} together; with
@@ -53,7 +57,7 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
             return new BatchRegion(from, query.size(), query.offset(), query.segmentEnd());
         }
         // Reads little at a time: only headers are needed, and with large batches most bytes lie between them.
-        BatchScanner scanner = new BatchScanner(file, from, query.size(), BatchScanner.NEAR, false);
+        BatchScanner scanner = new BatchScanner(file, from, query.size(), NEAR_BUFFER.get(), Long.MAX_VALUE, List.of());
         BatchHeader first = scanner.next();
         while (first != null && first.nextOffset() <= query.offset()) {
             first = scanner.next();
@@ -76,7 +80,7 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
             if (entry >= 0 && index.get(entry).position() > end) {
                 end = index.get(entry).position();
                 next = index.get(entry).offset();
-                scanner = new BatchScanner(file, end, query.size(), BatchScanner.NEAR, false);
+                scanner = new BatchScanner(file, end, query.size(), NEAR_BUFFER.get(), Long.MAX_VALUE, List.of());
             }
         }
         BatchHeader header = end < limit ? scanner.next() : null;
