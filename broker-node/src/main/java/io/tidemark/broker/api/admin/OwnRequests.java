@@ -3,6 +3,7 @@ package io.tidemark.broker.api.admin;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.OwnHandler;
@@ -34,6 +35,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.Altera
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
@@ -50,7 +52,7 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
     /** A string of the protocol has at most 32,767 bytes. The JSON is ASCII. */
     private static final int VALUE_LENGTH = 30_000;
 
-    /** The most characters in the value of a command. */
+    /** The most characters in the value of a command, and in a refusal, which may quote it. */
     private static final int LONGEST_ORDER = 1_000;
 
     /** Loads Jackson's classes at the first request. */
@@ -79,9 +81,21 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
                             },
                             blocking)
                     .thenApplyAsync(value -> described(name, value), blocking)
-                    .whenComplete((response, failure) -> call.respond(
-                            failure == null ? response : call.body().getErrorResponse(0, failure.getCause())));
+                    .whenComplete((response, failure) ->
+                            call.respond(failure == null ? response : refused(name, failure.getCause())));
         };
+    }
+
+    /** Kafka's own error response would replace the reason with the general text of the error code. */
+    private static AbstractResponse refused(String name, Throwable reason) {
+        ApiError error = ApiError.fromThrowable(reason);
+        String message = Ascii.truncate(error.messageWithFallback(), LONGEST_ORDER, "...");
+        return new DescribeConfigsResponse(new DescribeConfigsResponseData()
+                .setResults(List.of(new DescribeConfigsResult()
+                        .setResourceType(Type.TOPIC.id())
+                        .setResourceName(name)
+                        .setErrorCode(error.error().code())
+                        .setErrorMessage(message))));
     }
 
     private static AbstractResponse described(String name, Object value) {
