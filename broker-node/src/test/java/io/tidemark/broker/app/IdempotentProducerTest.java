@@ -221,6 +221,13 @@ class IdempotentProducerTest {
                     .failsWithin(Duration.ZERO)
                     .withThrowableOfType(ExecutionException.class)
                     .withCauseInstanceOf(TimeoutException.class);
+            // The follower's return would acknowledge a retry that still waits, and the producer would need no new
+            // epoch.
+            Awaitility.await()
+                    .atMost(BrokerCluster.PATIENCE)
+                    .until(() -> producer.metrics().values().stream()
+                            .anyMatch(metric -> metric.metricName().name().equals("requests-in-flight")
+                                    && metric.metricValue().equals(0.0)));
             all.start(follower);
             all.awaitIsr(TOPIC, 0, 2);
             for (int i = 2; i < 10; i++) {
