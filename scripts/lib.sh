@@ -292,7 +292,9 @@ jvm_options() {
   # need not be compiled again whenever the load changes.
   [[ $1 == controller ]] \
     || JVM_OPTIONS=(-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:PerMethodTrapLimit=0 -XX:PerBytecodeTrapLimit=0)
-  JVM_OPTIONS+=("${MEMORY_OPTIONS[@]}")
+  # Below this size, loading a class never stops the node for a full collection. By default that happens at the first
+  # use of a feature, and takes a tenth of a second.
+  JVM_OPTIONS+=(-XX:MetaspaceSize=256m "${MEMORY_OPTIONS[@]}")
   # A controller's messages are small: gRPC allocates memory for them in chunks of 256 KB here, instead of 4 MB.
   [[ $1 != controller ]] || JVM_OPTIONS+=(-Dorg.apache.ratis.thirdparty.io.netty.allocator.maxOrder=5)
   local word

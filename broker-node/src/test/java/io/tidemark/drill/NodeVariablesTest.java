@@ -22,7 +22,7 @@ class NodeVariablesTest {
             # variables | options | no options | warning
             A=b | -Xmx512m -XX:+UseSerialGC | -XX:+UseG1GC |
             KAFKA_HEAP_OPTS=-Xms1G -Xmx1G | -Xms1G -Xmx1G -XX:+UseSerialGC | -Xmx512m |
-            KAFKA_HEAP_OPTS=-Xms6g -Xmx6g | -Xmx6g -XX:+UseG1GC | -XX:+UseSerialGC -Xmn32m |
+            KAFKA_HEAP_OPTS=-Xms6g -Xmx6g | -Xmx6g -XX:+UseG1GC -XX:MetaspaceSize=256m | -XX:+UseSerialGC -Xmn32m |
             KAFKA_HEAP_OPTS=-XX:MaxRAMPercentage=50 | -XX:+UseG1GC | -Xmx512m |
             TIDEMARK_JVM_OPTS=-Xmx6144m | -XX:+UseG1GC | -Xmn32m |
             KAFKA_HEAP_OPTS=-Xms6g;TIDEMARK_HEAP_OPTS=-Xmx1g | -Xmx1g | -Xms6g | KAFKA_HEAP_OPTS: -Xms6g has no effect
