@@ -28,6 +28,20 @@ failed_tests() { tests_with '/^    <(failure|error)[ >\/]/'; }
 # Leaves out the tests that lack a right.
 skipped_tests() { tests_with '/^    <skipped[ >\/]/ && !/not allowed here/'; }
 
+# Prints the start of the message of the first failed tests.
+print_failures() {
+  read_reports '
+    /^ *<testcase / { test = attribute("name") }
+    /^    <(failure|error)[ >\/]/ && ++shown <= 5 { print test ": " substr(attribute("message"), 1, 800) }'
+}
+
+# Prints the broken promises, the first unexplained changes and the last lines of a drill's output $1.
+reasons_of_drill() {
+  grep '^  NOT ' "$1"
+  grep -m 3 -B 1 UNEXPLAINED "$1"
+  tail -n 4 "$1"
+}
+
 print_slowest_classes() {
   read_reports '
     /^<testsuite / { time = attribute("time"); gsub(",", "", time); printf "%7.1f s  %s\n", time, attribute("name") }' \

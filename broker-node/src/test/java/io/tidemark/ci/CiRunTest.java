@@ -147,6 +147,19 @@ class CiRunTest {
         }
     }
 
+    /** A server of CI may keep only the end of the output. */
+    @Test
+    void theEndOfTheOutputSaysWhyDrillsAndTestsFailed() throws Exception {
+        standIn("scripts/drill.sh", "echo '  NOT lost 3'; echo 'leader 1 -> 2'; echo '<- UNEXPLAINED'; seq 9; exit 1");
+        write("failures", "once");
+
+        fails("--all");
+
+        assertThat(output)
+                .containsSubsequence(
+                        "Stages:", "the drill plain failed", "NOT lost 3", "leader 1 -> 2", "shaky(Path)[2]: no");
+    }
+
     @Test
     void allPartsRunAndTheirTimesArePrinted() throws Exception {
         passes("--all");
