@@ -2,7 +2,8 @@
 # Does the same work on Tidemark and on Kafka, and prints both results, their ratio, and whether the target was reached.
 #
 # usage: scripts/dev/bench.sh [--only NAME,...] [--quick] [--rounds N] [--target TARGET,...]
-#                         [--tidemark-only NAME,...] [--memory N] [--gb N] [--json FILE] [--data DIR] [--keep]
+#                         [--tidemark-only NAME,...] [--memory N] [--gb N] [--seconds N] [--warm-up N]
+#                         [--json FILE] [--data DIR] [--keep]
 #        scripts/dev/bench.sh --self-check
 #
 # Both clusters are three controllers (512 MB heap) and three brokers (1 GB) as processes on this machine, one cluster
@@ -10,7 +11,7 @@
 # which is removed at the end; only the JSON file remains. If an ISR of Tidemark shrinks during a work without faults, the
 # figures of that cluster are left out, and the exit status is 1. The first run with Kafka fetches it with Maven.
 #
-# Works, in this order:
+# Works; those from fresh to wide share a cluster, in this order:
 #   start       format and cold start of six processes until the first acked write
 #   fresh       latency on nodes that have just started
 #   everyday everyday-zstd everyday-lz4   a producer with Kafka's defaults, JSON of 330 B, 48 partitions: CPU per GB
@@ -19,6 +20,7 @@
 #   latency     1,000 records a second, linger 0: p50, p99, p99.9
 #   consume     one consumer by assignment, warm; CPU of the brokers     (needs throughput)
 #   memory      resident, after the works above
+#   wide        throughput with 600 partitions
 #   kill pause term   kill -9, SIGSTOP, SIGTERM of a partition's leader: longest time without an ack; lost, duplicated
 #   controller  kill -9 of the active controller: longest time without a new topic
 #   partitions  1,000 partitions, RF 3, until each acked a write
@@ -34,7 +36,6 @@
 #               leaves the ISR, and the p99 after its second stall beside the usual one
 #   sync        a sync before each ack (flush.messages=1): latency beside bare syncs; speed and CPU beside no syncs
 #   compressed  throughput with lz4
-#   wide        throughput with 600 partitions
 #   roll        1,000 records a second with syncs, during a restart of each broker in turn and after it
 #   tx-latency  transactions back to back over 1, 10 and 100 partitions: commit and begin to begin, p50 and p99
 #   tx-producers  200 transactional producers: transactions a second, CPU of the brokers for one
@@ -63,12 +64,14 @@
 #                  shown in columns of its own
 #   --tidemark-only NAME,...  spares Kafka the works sync or connections, which compare a cluster with itself
 #   --quick        one round, short warm-up: only checks that the script works; the figures mean little
-#   --rounds N     rounds of all works but the faults, restart, calm and tls-calm (default 3);
+#   --rounds N     rounds of all works but the faults, restart, huge, calm and tls-calm (default 3);
 #                  faults of a leader have five
 #   --memory N     GB left to the clusters; the script occupies the rest (default 12; 0 occupies nothing). On a machine
 #                  in use, file pages fill the memory. A fresh machine pays for the first use of each page, on many
 #                  virtual machines more than for all other work
 #   --gb N         data of a broker for restart (default 2)
+#   --seconds N    length of a measurement at a fixed rate (default 30)
+#   --warm-up N    GB that throughput writes to a new cluster before it measures; other works write a share (default 10)
 #   --json FILE    default target/bench.json
 #   --data DIR     where the clusters keep their data during the run (default: a temporary directory); throughput writes
 #                  50 GB
@@ -96,6 +99,8 @@ controller_rounds=3
 targets=(tidemark kafka)
 gb=2
 memory=12
+seconds=30
+warm_up=10
 json=$ROOT/target/bench.json
 parent=${TMPDIR:-/tmp}
 keep=no
@@ -113,6 +118,8 @@ while [[ $# -gt 0 ]]; do
     --rounds) [[ $# -ge 2 && $2 =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; rounds=$2; shift 2 ;;
     --gb) [[ $# -ge 2 && $2 =~ ^[0-9.]+$ ]] || die "$1 needs a number"; gb=$2; shift 2 ;;
     --memory) [[ $# -ge 2 && $2 =~ ^[0-9]+$ ]] || die "$1 needs a number"; memory=$2; shift 2 ;;
+    --seconds) [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; seconds=$2; shift 2 ;;
+    --warm-up) [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; warm_up=$2; shift 2 ;;
     --json) [[ $# -ge 2 ]] || die "$1 needs a value"; json=$2; shift 2 ;;
     --data) [[ $# -ge 2 ]] || die "$1 needs a value"; parent=$2; shift 2 ;;
     --keep) keep=yes; shift ;;
@@ -152,9 +159,9 @@ done
 ! is_wanted large-stop || is_wanted large || die "large-stop needs large: ask for both"
 ! is_wanted huge-kill || is_wanted huge || die "huge-kill needs huge: ask for both"
 
-# The warm-up writes 10 GB, three times on the disks: that fills the memory that is left, and gives both sides'
+# The default warm-up writes 10 GB, three times on the disks: that fills the memory that is left, and gives both sides'
 # compilers time to finish.
-sizes=(--warm-up-gb 10 --measured-gb 1 --seconds 30)
+sizes=(--warm-up-gb "$warm_up" --measured-gb 1 --seconds "$seconds")
 if [[ $quick == yes ]]; then
   rounds=1
   fault_rounds=1
@@ -469,17 +476,14 @@ printf '%s\n' "${facts[@]}"
 for ((round = 1; round <= rounds; round++)); do
   for target in "${targets[@]}"; do
     session "$round" "$target" start
-    session "$round" "$target" fresh
-    session "$round" "$target" everyday everyday-zstd everyday-lz4 steady
   done
   ! is_wanted bare || { mkdir -p "$work/bare"; measure bare bare; rm -rf "$work/bare"; }
   for target in "${targets[@]}"; do
-    session "$round" "$target" throughput latency consume memory
+    session "$round" "$target" fresh everyday everyday-zstd everyday-lz4 steady throughput latency consume memory wide
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" partitions idle
     [[ $target != tidemark ]] || session "$round" "$target" large large-stop
-    [[ $target != tidemark ]] || session "$round" "$target" huge huge-kill
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" connections
@@ -489,7 +493,7 @@ for ((round = 1; round <= rounds; round++)); do
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" slow
-    session "$round" "$target" sync compressed wide
+    session "$round" "$target" sync compressed
     session "$round" "$target" roll
   done
   for target in "${targets[@]}"; do
@@ -518,6 +522,7 @@ for target in "${targets[@]}"; do
   session 1 "$target" restart
 done
 if [[ " ${targets[*]} " == *" tidemark "* ]]; then
+  session 1 tidemark huge huge-kill
   session 1 tidemark calm
   secured_session 1 tidemark tls-calm
 fi

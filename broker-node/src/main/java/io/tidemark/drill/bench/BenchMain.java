@@ -254,8 +254,10 @@ public final class BenchMain implements Callable<Integer> {
     }
 
     private void throughput(String topic, int recordSize, double share, Figure cpu) {
+        // The work "everyday" has filled the page cache, and has had most of the code compiled.
+        double warmGb = works.contains("everyday") ? warmUpGb / 4 : warmUpGb;
         Throughput.Outcome outcome =
-                writer(topic, PARTITIONS).run(topic, recordSize, bytes(warmUpGb * share), bytes(measuredGb * share));
+                writer(topic, PARTITIONS).run(topic, recordSize, bytes(warmGb * share), bytes(measuredGb * share));
         if (cpu == Figure.CPU_1000) {
             figures.add(Figure.THROUGHPUT_1000, outcome.megabytesPerSecond());
         } else {
