@@ -37,6 +37,7 @@
 #   sync        a sync before each ack (flush.messages=1): latency beside bare syncs; speed and CPU beside no syncs
 #   compressed  throughput with lz4
 #   roll        1,000 records a second with syncs, during a restart of each broker in turn and after it
+#   fill        p99 of 1,000 records a second before and while a reassignment fills a new broker at 30 MB/s
 #   tx-latency  transactions back to back over 1, 10 and 100 partitions: commit and begin to begin, p50 and p99
 #   tx-producers  200 transactional producers: transactions a second, CPU of the brokers for one
 #   tx-load     throughput with a commit every 100 ms, beside that without transactions
@@ -83,7 +84,7 @@ source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 
 WORKS=(start fresh everyday everyday-zstd everyday-lz4 steady throughput latency consume memory kill pause term controller partitions idle
   large large-stop huge huge-kill connections restart storage
-  slow sync compressed wide roll tx-latency tx-producers tx-load tx-read tx-coordinator
+  slow sync compressed wide roll fill tx-latency tx-producers tx-load tx-read tx-coordinator
   queue queue-crowd queue-held queue-kill queue-first
   tls tls-latency tls-logins tls-jdk acls quotas calm tls-calm bare)
 # Below the range from which the system takes ports for outgoing connections.
@@ -495,6 +496,7 @@ for ((round = 1; round <= rounds; round++)); do
     session "$round" "$target" slow
     session "$round" "$target" sync compressed
     session "$round" "$target" roll
+    session "$round" "$target" fill
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" tx-latency tx-producers tx-load tx-read

@@ -160,6 +160,7 @@ public final class BenchMain implements Callable<Integer> {
                 figures.add(Figure.FORMAT, outcome.formatted());
                 figures.add(Figure.COLD_START, outcome.firstAck());
             }
+            case "fill" -> new Filling(bootstrap, servers).run(seconds, figures);
             case "restart" -> restart();
             case "storage" -> new StorageWork(bootstrap, servers, data, seconds).run(bytes(measuredGb), figures);
             case "sync" ->

@@ -3,8 +3,10 @@ package io.tidemark.drill.bench;
 import io.tidemark.drill.Answers;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -13,8 +15,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
@@ -118,6 +124,28 @@ final class Topics implements AutoCloseable {
         get(admin.incrementalAlterConfigs(Map.of(
                         resource, List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET))))
                 .all());
+    }
+
+    /** Reassigns the partitions, and waits until all moves have ended. It asks seldom, to disturb no measurement. */
+    void reassign(String topic, Map<Integer, List<Integer>> replicas, int seconds) {
+        Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
+        replicas.forEach((n, brokers) ->
+                moves.put(new TopicPartition(topic, n), Optional.of(new NewPartitionReassignment(brokers))));
+        get(admin.alterPartitionReassignments(moves).all());
+        Waiting.until("the reassignment of topic " + topic, seconds, () -> {
+            Waiting.seconds(0.5);
+            return get(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic).partitions().stream()
+                    .allMatch(info ->
+                            info.replicas().stream().map(Node::id).toList().equals(replicas.get(info.partition())));
+        });
+    }
+
+    /** Returns the size of all replicas on the broker. */
+    long bytesOn(int broker) {
+        return get(admin.describeLogDirs(List.of(broker)).allDescriptions()).get(broker).values().stream()
+                .flatMap(directory -> directory.replicaInfos().values().stream())
+                .mapToLong(ReplicaInfo::size)
+                .sum();
     }
 
     /** Returns the broker that coordinates the transactional id. */
