@@ -50,7 +50,8 @@ final class QuorumJoin {
             RecoveryFile.write(RecoveryFile.in(settings.directory()), members.recovery());
             if (QuorumAdmin.has(members, self.id())) {
                 quorum.remove(self.id(), false);
-                LOG.info("controller {} lost its log and has left the quorum, to join it again", self.id());
+                // Nothing here tells a lost log from a first start after the others have founded the quorum.
+                LOG.info("controller {} has no log yet, so it gets the log from the others before it votes", self.id());
             }
         });
     }
