@@ -257,12 +257,35 @@ is_small_heap() {
     && ((10#${BASH_REMATCH[2]} << ${shift_of[${BASH_REMATCH[3]:-b}]} <= 1 << 30))
 }
 
+# Prints the heap option for a quarter of this container's memory, or nothing if that has no limit. The limit also counts
+# the network buffers, which may be as large as the heap, and the page cache. The folder $1 contains proc and sys.
+container_heap() {
+  local controllers path top file limit
+  [[ -r $1/proc/self/cgroup ]] || return 0
+  while IFS=: read -r _ controllers path; do
+    case $controllers in
+      '') top=$1/sys/fs/cgroup file=memory.max ;;
+      memory) top=$1/sys/fs/cgroup/memory file=memory.limit_in_bytes ;;
+      *) continue ;;
+    esac
+    # An engine may mount the container's own cgroup at the top.
+    [[ -d $top$path ]] || path=
+    # Without a limit, version 2 of cgroups has "max" there, and version 1 a number of 19 digits.
+    if [[ -r $top$path/$file && $(<"$top$path/$file") =~ ^[0-9]{1,18}$ ]]; then
+      limit=$((BASH_REMATCH[0] >> 20))
+      echo "-Xmx$((limit > 512 ? limit / 4 : 128))m"
+    fi
+  done <"$1/proc/self/cgroup"
+}
+# The heap of a node whose variables name none, in place of that of its role; "start --from-env" sets it.
+CONTAINER_HEAP=
+
 # Sets MEMORY_OPTIONS for a node of the role $1: heap, garbage collector and compiler.
 memory_options() {
   local heap standard=-Xmx512m young=-Xmn32m given word
   [[ $1 != controller ]] || standard=-Xmx256m young=-Xmn8m
   heap=$(own_heap_of "$1")
-  [[ -n $heap || ${KAFKA_OPTIONS[*]} =~ $SETS_HEAP ]] || heap=$standard
+  [[ -n $heap || ${KAFKA_OPTIONS[*]} =~ $SETS_HEAP ]] || heap=${CONTAINER_HEAP:-$standard}
   given="${KAFKA_OPTIONS[*]} $heap ${TIDEMARK_JVM_OPTS:-}"
   if [[ $given =~ .*$SETS_COLLECTOR && ${BASH_REMATCH[1]} != Serial ]]; then
     MEMORY_OPTIONS=()

@@ -16,7 +16,7 @@
 #   options and node files (docs/kafka/migration.md). "format --help" explains its options. The node's own log is in LOG_DIR.
 #
 # start --from-env takes the node's settings from the variables of Kafka's image, formats a blank directory, and logs to
-#   the standard output (docs/operating/containers.md).
+#   the standard output (docs/operating/containers.md). Its heap is a quarter of the container's limit, if there is one.
 #
 # A node stays in the foreground, but for -daemon; Ctrl-C or SIGTERM stops it.
 #
@@ -69,6 +69,7 @@ start_from_env() {
   LOG_OPTION=-Dlog4j2.configurationFile=$ROOT/config/log4j2-console.xml
   [[ ! -e /mnt/shared/config/log4j.properties ]] || LOG_OPTION=-Dlog4j.configuration=file:/mnt/shared/config/log4j.properties
   [[ ! -e /mnt/shared/config/log4j2.yaml ]] || LOG_OPTION=-Dlog4j2.configurationFile=/mnt/shared/config/log4j2.yaml
+  CONTAINER_HEAP=$(container_heap /)
   node_command "$role" "$logs" "$logs/tmp/from-env"
   exec "${NODE[@]}" io.tidemark.broker.app.ContainerMain "$ROOT/config/standalone.properties" \
     "$logs/node.properties"

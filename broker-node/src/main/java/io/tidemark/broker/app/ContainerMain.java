@@ -51,6 +51,9 @@ public final class ContainerMain {
             LogVariables.apply(System.getenv());
             StartCheck.before(file, StraySecurity.ofProcess(Optional.of(root)), settings.problems());
             NodeConfig node = NodeConfig.load(file);
+            Runtime runtime = Runtime.getRuntime();
+            System.out.println("usable heap: " + (runtime.maxMemory() >> 20) + " MiB, processors: "
+                    + runtime.availableProcessors());
             awaitOwnNames(node);
             format(file, node, System.getenv());
         } catch (ConfigException | DirectoryException | IOException e) {

@@ -59,6 +59,31 @@ class ContainerSettingsTest {
     }
 
     @Test
+    void variablesOfAKubernetesServiceAreNoKeys() {
+        Map<String, String> service = Map.of(
+                "KAFKA_SERVICE_HOST",
+                "10.0.0.1",
+                "KAFKA_SERVICE_PORT",
+                "9092",
+                "KAFKA_SERVICE_PORT_CLIENTS",
+                "9092",
+                "KAFKA_PORT",
+                "tcp://10.0.0.1:9092",
+                "KAFKA_PORT_9092_TCP",
+                "tcp://10.0.0.1:9092",
+                "KAFKA_PORT_9092_TCP_PROTO",
+                "tcp",
+                "KAFKA_PORT_9092_TCP_PORT",
+                "9092",
+                "KAFKA_PORT_9092_TCP_ADDR",
+                "10.0.0.1",
+                "KAFKA_CONSOLE_PORT",
+                "tcp://10.0.0.2:13092");
+
+        assertThat(settings(service)).isEqualTo(settings(Map.of()));
+    }
+
+    @Test
     void consoleDoesNotPublishAListenerThatIsOnLoopback() {
         assertThat(read(Map.of("KAFKA_LISTENERS", "SSL://:9092,ADMIN://localhost:9094")))
                 .doesNotContainKey("console.host");

@@ -45,7 +45,9 @@ public final class RocksDbIndex implements OffsetIndex {
     private static final byte[] FORMAT_KEY = "format".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FORMAT = {1};
     private static final long MEMTABLE_BYTES = 8L << 20;
-    private static final long CACHE_BYTES = 32L << 20;
+    /** The cache lies outside the heap, but a small heap shows that the node's container has little memory. */
+    private static final long CACHE_BYTES =
+            Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 8);
     /** The size at which RocksDB begins a new file for its own messages. */
     private static final long LOG_BYTES = 1L << 20;
 
