@@ -1,12 +1,14 @@
-# An image that takes the variables of Kafka's image (docs/operating/containers.md). To build it:
+# An image that takes the variables of Kafka's image (docs/operating/containers.md). Either line builds it:
 #
+#     scripts/dist.sh --image
 #     scripts/dist.sh --runtime --out target/image.tar.gz && docker build -t tidemark .
-FROM debian:12-slim
-# Health checks of compose files call nc and wget, which Kafka's image has.
-RUN apt-get update && apt-get install -y --no-install-recommends netcat-openbsd wget && rm -r /var/lib/apt/lists/*
+FROM docker.io/library/debian:12-slim
+# Health checks of compose files call nc and wget, which Kafka's image has. A base that has them needs no network.
+RUN command -v nc && command -v wget \
+  || { apt-get update && apt-get install -y --no-install-recommends netcat-openbsd wget && rm -r /var/lib/apt/lists/*; }
 ADD target/image.tar.gz /opt/
 RUN bash /opt/tidemark-*/bin/image.sh
-ENV LANG=C.UTF-8 LOG_DIR=/tmp/tidemark
+ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8 LOG_DIR=/tmp/tidemark
 USER 1000
 EXPOSE 9092 13092
 VOLUME /var/lib/kafka/data

@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
 # Packs Tidemark with Kafka's tools, the drills and the manual. The plain tarball needs only bash and Java 17 or later.
 #
-# usage: scripts/dist.sh [--runtime [--jdk DIR]] [--deb | --junit] [--out FILE]
+# usage: scripts/dist.sh [--runtime [--jdk DIR]] [--deb | --junit | --image [--base BASE] | --chart] [--out FILE]
 #
 #   --runtime    adds a Java of its own, and keeps only the native libraries of this platform
 #   --jdk DIR    the JDK that it is made from (default the newest of this Java and those in /usr/lib/jvm)
 #   --deb        makes a Debian package in place of the tarball
 #   --junit      makes the jar for tests with JUnit 5, and its POM beside it; "mvn install" installs both
+#   --image      builds the Dockerfile with Buildah, into an OCI archive of localhost/tidemark:VERSION; implies --runtime
+#   --base BASE  the Debian below the image: another image, or a folder such as debootstrap makes, which needs no registry
+#   --chart      packs the Helm chart
 #   --out FILE   where the package goes (default target/tidemark-VERSION.tar.gz, or the like)
 #
 # Prints the package's path. With GNU tar, the same jars always give the same bytes of the plain tarball.
@@ -21,13 +24,15 @@ out=
 form=tarball
 runtime=no
 jdk=
+base=
 while [[ $# -gt 0 ]]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
     --out) [[ $# -ge 2 ]] || die "$1 needs a value"; out=$2; shift 2 ;;
     --runtime) runtime=yes; shift ;;
     --jdk) [[ -x ${2:-}/bin/jlink ]] || die "$1 needs the folder of a JDK"; jdk=$2; runtime=yes; shift 2 ;;
-    --deb | --junit) [[ $form == tarball ]] || die "--deb and --junit exclude each other"; form=${1#--}; shift ;;
+    --base) [[ -n ${2:-} ]] || die "$1 needs an image or a folder"; base=$2; shift 2 ;;
+    --deb | --junit | --image | --chart) [[ $form == tarball ]] || die "--$form and $1 exclude each other"; form=${1#--}; shift ;;
     *) die "unknown argument $1 (--help explains)" ;;
   esac
 done
@@ -41,12 +46,21 @@ version=$(own_version)
 [[ -n $version ]] || die "cannot find the version in $ROOT/pom.xml"
 [[ $form$runtime != junityes ]] || die "--junit uses the Java of the tests, and takes no --runtime"
 [[ $form != deb ]] || command -v dpkg-deb >/dev/null || die "--deb needs dpkg-deb; on Debian it is in the package dpkg"
+[[ $form$runtime != chartyes ]] || die "--chart holds no Java, and takes no --runtime"
+[[ $form == image || -z $base ]] || die "--base needs --image"
+[[ $form != image ]] || command -v buildah >/dev/null || die "--image needs Buildah; on Debian it is in the package buildah"
+[[ $form != image ]] || runtime=yes
 out=${out:-$ROOT/target/$(package_name)}
-require_java
-require_class_path
 mkdir -p "$(dirname "$out")"
 work=$(mktemp -d "$(dirname "$out")/.dist.XXXXXX")
 trap 'rm -rf "$work"' EXIT
+if [[ $form == chart ]]; then
+  pack_chart
+  echo "$out"
+  exit
+fi
+require_java
+require_class_path
 top=$work/tidemark-$version
 mkdir -p "$top/bin/drill" "$top/lib" "$top/config"
 
@@ -144,7 +158,7 @@ if tar --version 2>/dev/null | grep -q GNU; then
 fi
 # Fast compression, because jars are compressed already; those beside a runtime are not.
 level=-1
-[[ $runtime == no ]] || level=-6
+[[ $runtime == no || $form == image ]] || level=-6
 tar "${options[@]}" -cf - -C "$work" "tidemark-$version" | gzip -n "$level" >"$work/tarball"
-mv "$work/tarball" "$out"
+if [[ $form == image ]]; then pack_image; else mv "$work/tarball" "$out"; fi
 echo "$out"

@@ -11,7 +11,7 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs java-3 hosts sshd slow-disks small-disks faketime
-  browser browser-driver prometheus sslscan containers shells loop-devices)
+  browser browser-driver prometheus sslscan containers images cgroups shells loop-devices)
 KAFKAJS_VERSION=2.2.4
 JAVA_3_VERSION=3.9.1
 # Not below target: "mvn clean" must not remove it.
@@ -50,6 +50,13 @@ can_mount() {
   return 1
 }
 
+# Only version 1 of cgroups lets a cgroup with processes have children with limits of memory.
+can_make_cgroup() {
+  local child
+  child=/sys/fs/cgroup/memory$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup)/tidemark-check-$$
+  mkdir "$child" 2>/dev/null && rmdir "$child"
+}
+
 check() {
   case $1 in
     git) command -v git >/dev/null || return $MISSING ;;
@@ -77,6 +84,8 @@ check() {
     browser-driver) has_browser && command -v chromedriver >/dev/null || return $MISSING ;;
     prometheus) hash prometheus promtool 2>/dev/null || return $MISSING ;;
     sslscan) command -v sslscan >/dev/null || return $MISSING ;;
+    images) hash buildah containerd ctr runc docker-compose 2>/dev/null || return $MISSING ;;
+    cgroups) can_make_cgroup || return $NOT_ALLOWED ;;
     containers)
       command -v debootstrap >/dev/null && command -v ip >/dev/null || return $MISSING
       unshare --mount --net --pid --fork --mount-proc true 2>/dev/null || return $NOT_ALLOWED
@@ -125,6 +134,10 @@ install_all() {
   has_fusepy || packages+=(python3-fusepy)
   command -v debugfs >/dev/null || packages+=(e2fsprogs)
   has_faketime || packages+=(libfaketime)
+  local program
+  for program in buildah containerd runc docker-compose; do
+    command -v "$program" >/dev/null || packages+=("$program")
+  done
   check sslscan || packages+=(sslscan)
   command -v debootstrap >/dev/null || packages+=(debootstrap)
   check shells || packages+=(zsh fish)

@@ -22,6 +22,8 @@ deb_maintainer() {
 package_name() {
   case $form-$runtime in
     junit-*) echo "tidemark-junit-$version.jar" ;;
+    chart-*) echo "tidemark-chart.tgz" ;;
+    image-*) echo "tidemark-$version-image-$(uname -m).tar" ;;
     deb-*) echo "tidemark_${version//-/\~}_$(deb_architecture).deb" ;;
     *-yes) echo "tidemark-$version-$(uname -s | tr '[:upper:]' '[:lower:]')-$(uname -m).tar.gz" ;;
     *) echo "tidemark-$version.tar.gz" ;;
@@ -100,6 +102,40 @@ Description: replicated log that speaks the Kafka protocol
 CONTROL
   dpkg-deb --root-owner-group -Zgzip "-z$level" --build "$tree" "$work/package.deb" >/dev/null
   mv "$work/package.deb" "$out"
+}
+
+# Runs Buildah with a store of this build's own, which needs neither a daemon nor a special file system.
+own_buildah() { buildah --root "$PWD/store" --runroot "$PWD/run" --storage-driver vfs "$@"; }
+
+# Builds the Dockerfile around "$work/tarball". The files keep their times, because the class archives depend on them.
+pack_image() {
+  local from=$base container
+  [[ ! -d $from ]] || from=$(cd "$from" && pwd)
+  mkdir -p "$work/context/target"
+  mv "$work/tarball" "$work/context/target/image.tar.gz"
+  (
+    cd "$work" || exit
+    # Without root, the store's files belong to other user ids, and only Buildah can remove them.
+    trap 'own_buildah rm --all >/dev/null; own_buildah rmi --all --force >/dev/null' EXIT
+    if [[ $from == /* ]]; then
+      container=$(own_buildah from scratch)
+      own_buildah add --quiet "$container" "$from" /
+      from=$(own_buildah commit --quiet --rm "$container")
+    fi
+    own_buildah build --isolation chroot ${from:+--from "$from"} --file "$ROOT/Dockerfile" --disable-compression=false \
+      --label "org.opencontainers.image.version=$version" --label "org.opencontainers.image.revision=$(own_commit)" \
+      --tag "oci-archive:image.tar:localhost/tidemark:$version" context >&2
+  )
+  mv "$work/image.tar" "$out"
+}
+
+# A packed chart is a tarball of its folder, so this needs no Helm. The chart gets the version of the sources.
+pack_chart() {
+  cp -R "$ROOT/config/helm/tidemark" "$work/"
+  cp "$ROOT/LICENSE" "$work/tidemark/"
+  sed -E "s/^(version|appVersion):.*/\1: \"$version\"/" "$ROOT/config/helm/tidemark/Chart.yaml" >"$work/tidemark/Chart.yaml"
+  tar -czf "$work/chart.tgz" -C "$work" tidemark
+  mv "$work/chart.tgz" "$out"
 }
 
 # The jar has the classes of io.tidemark.junit, and the jars of a node as resources.

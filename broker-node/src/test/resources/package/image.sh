@@ -29,7 +29,7 @@ inside empty 1000 bash -ec 'cd /tmp; TIMEFORMAT="%R s from tar to the acknowledg
 echo "== the image"
 copy_root "$1" image
 tar -xzf "$2" -C "image$(instruction ADD | cut -d ' ' -f 2)"
-prints 'a command loads$' inside image 0 sh -c "$(instruction RUN | grep -v '^apt-get')"
+prints 'a command loads$' inside image 0 sh -c "$(instruction RUN | grep image.sh)"
 
 echo "== one node without variables, and SIGTERM"
 create one

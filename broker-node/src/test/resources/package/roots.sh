@@ -17,13 +17,18 @@ copy_root() {
   cp -a "$1/etc" "$1/var" "$2"
   sed -i 's/^hosts:.*/hosts: files/' "$2/etc/nsswitch.conf"
   ln -f hosts "$2/etc/hosts"
-  ip netns add "$2"
+  connect "$2"
+}
+
+# Makes the network namespace $1, with an address on the bridge.
+connect() {
+  ip netns add "$1"
   addresses=$((addresses + 1))
-  echo "10.99.0.$addresses $2" >"$2.name"
-  ip link add "cable$addresses" up master containers type veth peer name eth0 netns "$2"
-  ip -n "$2" address add "10.99.0.$addresses/24" dev eth0
-  ip -n "$2" link set eth0 up
-  ip -n "$2" link set lo up
+  echo "10.99.0.$addresses $1" >"$1.name"
+  ip link add "cable$addresses" up master containers type veth peer name eth0 netns "$1"
+  ip -n "$1" address add "10.99.0.$addresses/24" dev eth0
+  ip -n "$1" link set eth0 up
+  ip -n "$1" link set lo up
 }
 
 publish_name() { cat "$1.name" >>hosts; }

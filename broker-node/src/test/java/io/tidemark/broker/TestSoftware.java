@@ -33,6 +33,10 @@ public enum TestSoftware {
     FAKETIME("faketime"),
     /** debootstrap, and namespaces for mounts, networks and processes. */
     CONTAINERS("containers"),
+    /** Buildah, containerd, runc and docker-compose. */
+    IMAGES("images"),
+    /** A new cgroup below that of the test, with a limit of memory. */
+    CGROUPS("cgroups"),
     /** zsh and fish. */
     SHELLS("shells"),
     BROWSER("browser"),

@@ -2,8 +2,10 @@ package io.tidemark.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.TestSoftware;
 import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.app.ProcessCluster.Run;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,10 @@ import java.util.stream.Stream;
 
 /** Packs this build with a runtime, and runs the scripts in the resources that test a package. */
 final class Packages {
+    /** Runs a script as process 1 of its own namespaces, so that nothing outlives it. */
+    static final List<String> NAMESPACES =
+            List.of("unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc");
+
     private static final int MOST_SECONDS = 900;
 
     private Packages() {}
@@ -21,6 +27,38 @@ final class Packages {
         command.addAll(List.of(options));
         succeeds(command, out.getParent());
         return out;
+    }
+
+    /** Builds the OCI archive in that folder, without a registry. */
+    static Path image(Path folder) throws Exception {
+        TestSoftware.require(TestSoftware.IMAGES);
+        return pack(
+                folder.resolve("image.tar"), "--image", "--base", debian(folder).toString());
+    }
+
+    /** Returns the root of a minimal Debian. Its containers have no network, so it has the Dockerfile's packages. */
+    static Path debian(Path folder) throws Exception {
+        TestSoftware.require(TestSoftware.CONTAINERS);
+        String packages = Files.readString(Path.of("../Dockerfile"))
+                .replaceAll("(?s).*--no-install-recommends (.*?) &&.*", "$1")
+                .replace(' ', ',');
+        Path debian =
+                Path.of(System.getProperty("user.home"), ".cache/tidemark/bookworm-" + packages.replace(',', '-'));
+        if (!Files.exists(debian)) {
+            Path fresh = Files.createTempDirectory(Files.createDirectories(debian.getParent()), "bookworm");
+            succeeds(
+                    List.of(
+                            "unshare",
+                            "--mount",
+                            "sh",
+                            "-c",
+                            "debootstrap --variant=minbase --include=\"$1\" bookworm \"$0\" && chmod 755 \"$0\" && rm -r \"$0\"/var/cache/apt \"$0\"/var/lib/apt",
+                            fresh.toString(),
+                            packages),
+                    folder);
+            Files.move(fresh, debian);
+        }
+        return debian;
     }
 
     /** Runs a script in that folder; {@code launcher} may put it into namespaces. */

@@ -3,16 +3,20 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
 
 /**
  * A node refuses to start if it would ignore a security setting in a file, a variable or a JVM option, and names all
@@ -176,5 +181,19 @@ class StartCheckTest {
         assertThat(String.join("\n", refusals))
                 .contains("SASL_SSL: ssl.keystore", "SASL_SSL: sasl.jaas.config")
                 .doesNotContain("hunter2");
+    }
+
+    @Test
+    void nodesOfTheComposeFilePass() throws IOException {
+        Object compose = new Yaml().load(Files.readString(Path.of("../config/compose.yml")));
+        JsonNode tree = new ObjectMapper().valueToTree(compose);
+        assertThat(tree.get("services")).hasSize(3);
+        for (JsonNode service : tree.get("services")) {
+            String variables = service.get("environment").properties().stream()
+                    .map(variable ->
+                            variable.getKey() + "=" + variable.getValue().asText())
+                    .collect(Collectors.joining(" & "));
+            assertThat(container(variables)).isEmpty();
+        }
     }
 }
