@@ -3,6 +3,7 @@ package io.tidemark.broker.partition;
 import io.tidemark.broker.core.replica.FetchPosition;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
+import io.tidemark.broker.partition.traffic.ReplicationQuotas;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
@@ -66,19 +67,14 @@ public final class FollowingPartition {
 
     /** R4.23: the quota that limits the fetches of this partition, null if none does. */
     public ReplicationQuota quota() {
-        if (partition.replica() != null && partition.replica().isTargetOfMove()) {
-            return partition.replica().fetchIsPaced()
-                    ? partition.loop().ports().quotas().movesIn()
-                    : null;
+        if (partition.replica() == null || !partition.replica().fetchIsPaced()) {
+            return null;
         }
-        return partition.replica() != null
-                        && partition.replica().fetchMayWait()
-                        && partition
-                                .settings()
-                                .followerThrottled()
-                                .contains(partition.id().partition())
-                ? partition.loop().ports().quotas().follower()
-                : null;
+        ReplicationQuotas quotas = partition.loop().ports().quotas();
+        if (partition.replica().isTargetOfMove()) {
+            return quotas.movesIn();
+        }
+        return partition.settings().followerThrottled().contains(partition.id().partition()) ? quotas.follower() : null;
     }
 
     /**

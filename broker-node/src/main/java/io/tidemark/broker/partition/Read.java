@@ -8,6 +8,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
+import io.tidemark.broker.partition.traffic.ReplicationQuotas;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.io.AbortedTransaction;
@@ -256,25 +257,18 @@ final class Read extends Work {
 
     /** R4.23: the quota that limits this read, null if none does. */
     private ReplicationQuota quotaFor(ReadVerdict.Allowed allowed) {
-        if (allowed.mayWait()
-                && fetch instanceof Fetch.OfFollower follower
-                && partition.replica().state().isMovingTo(follower.replicaId())) {
-            return partition
-                            .replica()
-                            .paces(
-                                    follower.replicaId(),
-                                    offset,
-                                    partition.loop().now())
-                    ? partition.loop().ports().quotas().movesOut()
-                    : null;
+        if (!allowed.mayWait()
+                || !(fetch instanceof Fetch.OfFollower follower)
+                || !partition
+                        .replica()
+                        .paces(follower.replicaId(), offset, partition.loop().now())) {
+            return null;
         }
-        return allowed.mayWait()
-                        && partition
-                                .settings()
-                                .leaderThrottled()
-                                .contains(partition.id().partition())
-                ? partition.loop().ports().quotas().leader()
-                : null;
+        ReplicationQuotas quotas = partition.loop().ports().quotas();
+        if (partition.replica().state().isMovingTo(follower.replicaId())) {
+            return quotas.movesOut();
+        }
+        return partition.settings().leaderThrottled().contains(partition.id().partition()) ? quotas.leader() : null;
     }
 
     /** Loads the records into memory on another thread, and then repeats the read. */

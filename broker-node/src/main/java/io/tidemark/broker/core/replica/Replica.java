@@ -376,11 +376,11 @@ public final class Replica {
     }
 
     /**
-     * R7.112: true if the balancer moves the partition here, and this replica ends below the leader's high watermark. From
+     * R4.23: true if this replica is outside the ISR, and ends below the leader's high watermark. From
      * there on producers may wait for it, also before it is in the ISR.
      */
     public boolean fetchIsPaced() {
-        return isTargetOfMove() && !following.hasReachedLeader();
+        return fetchMayWait() && !following.hasReachedLeader();
     }
 
     /** True while a reassignment adds this replica. */
@@ -393,12 +393,12 @@ public final class Replica {
         return fetchMayWait() && state.isMovingTo(settings.self());
     }
 
-    /** R7.112: like {@link #fetchIsPaced}, as the leader sees it. */
+    /** R4.23: like {@link #fetchIsPaced}, as the leader sees it. */
     public boolean paces(int follower, long offset, MonoTime now) {
         return leading != null
-                && state.isMovingTo(follower)
+                && !state.isr().contains(follower)
                 && offset < log.highWatermark()
-                && !leading.keepsUp(follower, now.ms());
+                && !(state.isMovingTo(follower) && leading.keepsUp(follower, now.ms()));
     }
 
     /** When a delayed fetch becomes due, {@link Long#MAX_VALUE} if none is delayed. */

@@ -41,6 +41,7 @@ public final class FollowerFetchers implements LoopFetchers {
     private final Function<Endpoint, PeerLink> links;
     private final Supplier<ClusterImage> image;
     private final Settings settings;
+    private final FetchThrottle throttle;
     private final Map<Integer, LeaderFetch> leaders = new HashMap<>();
     private final Map<FollowingPartition, LeaderFetch> following = new HashMap<>();
 
@@ -51,13 +52,14 @@ public final class FollowerFetchers implements LoopFetchers {
         this.links = links;
         this.image = image;
         this.settings = settings;
+        this.throttle = new FetchThrottle(loop, settings.partitionMaxBytes(), this::positionMoved);
     }
 
     @Override
     public void start(FollowingPartition partition, int leader, int leaderEpoch) {
         stop(partition);
-        LeaderFetch fetch =
-                leaders.computeIfAbsent(leader, id -> new LeaderFetch(id, loop, links, this::endpointOf, settings));
+        LeaderFetch fetch = leaders.computeIfAbsent(
+                leader, id -> new LeaderFetch(id, loop, links, this::endpointOf, settings, throttle));
         following.put(partition, fetch);
         fetch.add(partition);
     }
@@ -71,6 +73,7 @@ public final class FollowerFetchers implements LoopFetchers {
     @Override
     public void stop(FollowingPartition partition) {
         partition.stopped();
+        throttle.remove(partition);
         LeaderFetch fetch = following.remove(partition);
         if (fetch != null && fetch.remove(partition)) {
             leaders.remove(fetch.leader());

@@ -61,6 +61,7 @@ final class LeaderFetch {
     private final Function<Endpoint, PeerLink> links;
     private final IntFunction<Endpoint> endpoints;
     private final FollowerFetchers.Settings settings;
+    private final FetchThrottle throttle;
     private final Map<PartitionId, FollowingPartition> partitions = new LinkedHashMap<>();
     private final LeaderSession session = new LeaderSession();
     /** Partitions whose position may differ from the one sent last. */
@@ -94,12 +95,14 @@ final class LeaderFetch {
             PartitionLoop loop,
             Function<Endpoint, PeerLink> links,
             IntFunction<Endpoint> endpoints,
-            FollowerFetchers.Settings settings) {
+            FollowerFetchers.Settings settings,
+            FetchThrottle throttle) {
         this.leader = leader;
         this.loop = loop;
         this.links = links;
         this.endpoints = endpoints;
         this.settings = settings;
+        this.throttle = throttle;
     }
 
     int leader() {
@@ -225,10 +228,9 @@ final class LeaderFetch {
         if (session.knows(id, position)) {
             return;
         }
-        ReplicationQuota quota = partition.quota();
-        if (quota != null && !quota.open(nowMs)) {
+        int maxBytes = throttle.allowedBytes(partition, nowMs);
+        if (maxBytes == FetchThrottle.WAIT) {
             session.leave(id);
-            loop.at(quota.askAgainMs(nowMs), () -> again(partition));
             return;
         }
         session.tell(id, position, inFlight > 0);
@@ -243,10 +245,7 @@ final class LeaderFetch {
                                 .setFetchOffset(position.offset())
                                 .setLastFetchedEpoch(position.lastFetchedEpoch())
                                 .setLogStartOffset(position.logStart())
-                                .setPartitionMaxBytes(
-                                        quota == null
-                                                ? settings.partitionMaxBytes()
-                                                : quota.portion(settings.partitionMaxBytes())),
+                                .setPartitionMaxBytes(maxBytes),
                         position.settledTo()));
     }
 

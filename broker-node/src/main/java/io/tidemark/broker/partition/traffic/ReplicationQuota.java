@@ -18,7 +18,10 @@ public final class ReplicationQuota {
 
     private static final double LONGEST_DEBT_NANOS = 3_600e9;
 
-    private static final int PORTIONS_PER_SECOND = 100;
+    /** A follower fetches the bytes of this time at once, but not less than {@link #LEAST_PORTION}. */
+    private static final long PORTION_MS = 10;
+
+    private static final long LEAST_PORTION = 64 << 10;
 
     private volatile long bytesPerSecond = UNLIMITED;
     /**
@@ -60,16 +63,24 @@ public final class ReplicationQuota {
         return bytesPerSecond == UNLIMITED || bytesPerSecond > 0 && paidUntil.get() <= nowMs * NANOS_PER_MS;
     }
 
-    /** How much one partition should ask for, so that those which ask at the same time cause no long burst. */
-    public int portion(int mostBytes) {
-        return savedNanos == NANOS_PER_SECOND
-                ? mostBytes
-                : (int) Math.min(mostBytes, Math.max(1, bytesPerSecond / PORTIONS_PER_SECOND));
+    /**
+     * How much one partition should fetch. The portion grows with the unused rate, so that a follower with long round
+     * trips reaches the rate too.
+     */
+    public int portion(int mostBytes, long nowMs) {
+        long unusedMs = Math.min(savedNanos / NANOS_PER_MS, nowMs - paidUntil.get() / NANOS_PER_MS);
+        double bytes = bytesPerSecond / 1e3 * Math.max(PORTION_MS, unusedMs);
+        return (int) Math.min(mostBytes, Math.max(LEAST_PORTION, bytes));
+    }
+
+    /** The least time between two fetches: half that of a portion, because some fetches bring less. */
+    public long spacingMs(int mostBytes) {
+        return Math.min(PORTION_MS, 1_000L * mostBytes / Math.max(1, bytesPerSecond)) / 2;
     }
 
     /** When to try again after a refusal: after {@code nowMs}, and soon enough to notice a changed rate. */
     public long askAgainMs(long nowMs) {
-        long paidMs = paidUntil.get() / NANOS_PER_MS + 1;
+        long paidMs = bytesPerSecond == 0 ? Long.MAX_VALUE : paidUntil.get() / NANOS_PER_MS + 1;
         return Math.min(Math.max(paidMs, nowMs + 1), nowMs + LONGEST_WAIT_MS);
     }
 

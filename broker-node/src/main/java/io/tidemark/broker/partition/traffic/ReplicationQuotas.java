@@ -9,12 +9,14 @@ import io.tidemark.model.metadata.ThrottledReplicas;
  * follower.
  */
 public final class ReplicationQuotas {
+    /** The follower sets the pace of a copy. It saves up little, because producers would feel each burst. */
+    private static final long FOLLOWER_SAVED_MS = 100;
+
     private final ReplicationQuota leader = new ReplicationQuota();
-    private final ReplicationQuota follower = new ReplicationQuota();
+    private final ReplicationQuota follower = new ReplicationQuota(FOLLOWER_SAVED_MS);
 
     private final ReplicationQuota movesOut = new ReplicationQuota();
-    /** The target sets the pace of a move. It saves up little, because producers would feel each burst. */
-    private final ReplicationQuota movesIn = new ReplicationQuota(20);
+    private final ReplicationQuota movesIn = new ReplicationQuota(FOLLOWER_SAVED_MS);
 
     private final ReplicationQuota disks = new ReplicationQuota();
 

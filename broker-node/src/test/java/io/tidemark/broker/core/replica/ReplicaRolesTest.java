@@ -12,6 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The roles in the table of {@link Replica}: what a replica reports, what it refuses, and how a role ends. */
 @Tag("core")
@@ -73,12 +75,12 @@ class ReplicaRolesTest {
         assertThat(leader.markBehindEpochStart()).as("R3.22: 10 against 10").isFalse();
     }
 
-    @Test
-    void moveIsNotPacedOnceProducersMayWaitForIt() {
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "RETIRE"})
+    void moveIsNotPacedOnceProducersMayWaitForIt(MoveReason reason) {
         World world =
                 new World(2, 1, 2, 3).with(1, "0..9@0", 5).with(2, "0..9@0", 5).with(3, "0..2@0", 3);
-        world.publish(
-                world.state(1, 4, 1, List.of(1, 2)).with(Moves.begun(World.PARTITION, null, 2, 3, MoveReason.RETIRE)));
+        world.publish(world.state(1, 4, 1, List.of(1, 2)).with(Moves.begun(World.PARTITION, null, 2, 3, reason)));
         Replica leader = world.at(1).replica;
         assertThat(world.at(3).replica.fetchIsPaced()).isTrue();
         assertThat(leader.paces(3, 3, new MonoTime(world.now))).isTrue();
