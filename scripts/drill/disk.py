@@ -9,6 +9,7 @@ With "sync 300" or "read 300" only syncs or reads are delayed.
 Ends when PLACE is unmounted, or with SIGTERM.
 Linux only; needs root and Python 3 with fusepy (on Debian: apt-get install -y python3-fusepy).
 """
+import contextlib
 import errno
 import os
 import sys
@@ -19,20 +20,28 @@ try:
 except ImportError:
     import fuse
 
+WRITING = ("write", "fsync", "fsyncdir")
+
 
 class SlowDisk(fuse.Operations):
+    # Otherwise the kernel asks for the file's capabilities before each write, which doubles the calls.
+    getxattr = None
+
     def __init__(self, root, delay_file):
         self.root, self.delay_file = root, delay_file
 
     def __call__(self, operation, *arguments):
+        state = self._state()
         # FUSE locks a file during its sync, so the hanging sync of a segment would be a hanging write too.
-        while operation == "fsync" and not arguments[0].endswith(".log") and self._state() == "hang":
+        while (state == "hang" and operation == "fsync" and not arguments[0].endswith(".log")) or (
+                state == "freeze" and operation in WRITING):
             time.sleep(0.05)
-        while operation in ("write", "fsync", "fsyncdir") and self._state() == "freeze":
-            time.sleep(0.05)
-        if operation not in ("release", "releasedir", "destroy") and self._state() == "fail":
+            state = self._state()
+        if state == "fail" and operation not in ("release", "releasedir", "destroy"):
             raise fuse.FuseOSError(errno.EIO)
-        kind, _, delay = self._state().partition(" ") if operation in ("read", "fsync") else ("", "", "")
+        if operation in WRITING and state.isdigit() and int(state):
+            time.sleep(int(state) / 1000)
+        kind, _, delay = state.partition(" ") if operation in ("read", "fsync") else ("", "", "")
         if delay and operation.endswith(kind):
             time.sleep(int(delay) / 1000)
         return super().__call__(operation, *arguments)
@@ -41,24 +50,16 @@ class SlowDisk(fuse.Operations):
         with open(self.delay_file) as file:
             return file.read().strip()
 
-    def _wait(self):
-        state = self._state()
-        if state.isdigit() and int(state):
-            time.sleep(int(state) / 1000)
-
     def _real(self, path):
         return self.root + path
 
     def write(self, path, data, offset, fh):
-        self._wait()
         return os.pwrite(fh, data, offset)
 
     def fsync(self, path, datasync, fh):
-        self._wait()
         (os.fdatasync if datasync else os.fsync)(fh)
 
     def fsyncdir(self, path, datasync, fh):
-        self._wait()
         directory = os.open(self._real(path), os.O_RDONLY)
         try:
             os.fsync(directory)
@@ -135,6 +136,9 @@ def main():
     if len(sys.argv) != 4:
         sys.exit(__doc__)
     root, place, delay_file = (os.path.abspath(word) for word in sys.argv[1:])
+    # Linux shares the processor between sessions. In that of the drill's clients, a busy machine would add to the delay.
+    with contextlib.suppress(PermissionError):
+        os.setsid()
     # Several threads, or one slow write would hold up all other requests.
     fuse.FUSE(
         SlowDisk(root, delay_file), place, foreground=True, nothreads=False, big_writes=True, fsname="tidemark-drill")

@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.ClientSettings;
 import io.tidemark.node.OwnAdmin;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,10 +58,16 @@ record Tending(DrillCluster cluster, Admins admins) {
         admins.ask(admin -> admin.createTopics(
                         List.of(new NewTopic(BALLAST, Optional.of(BALLAST_PARTITIONS), Optional.empty())))
                 .all());
-        Map<String, Object> settings = ClientSettings.withLogin(
-                Map.of("bootstrap.servers", cluster.bootstrap(), "batch.size", 10 * RECORD_BYTES));
-        // Faster writes could make a follower leave an ISR, which no step would explain.
-        RateLimiter pace = RateLimiter.create(20_000_000 / (double) RECORD_BYTES);
+        Map<String, Object> settings = ClientSettings.withLogin(Map.of(
+                "bootstrap.servers",
+                cluster.bootstrap(),
+                "batch.size",
+                10 * RECORD_BYTES,
+                "buffer.memory",
+                200 * RECORD_BYTES));
+        // Faster writes could make a follower leave an ISR, which no step would explain. The rate begins low for
+        // cold brokers, and the small buffer keeps a stall from ending in a burst.
+        RateLimiter pace = RateLimiter.create(20_000_000 / (double) RECORD_BYTES, Duration.ofSeconds(3));
         AtomicReference<Exception> failed = new AtomicReference<>();
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
