@@ -211,9 +211,9 @@ public final class Certificates implements AutoCloseable {
     private List<Object> stamps() {
         List<Object> all = new ArrayList<>();
         for (String key : List.of(KeyMaterial.KEY_STORE, KeyMaterial.TRUST_STORE)) {
-            if (!keys.getOrDefault(key, "").isEmpty()) {
+            for (Path path : MountedSecret.files(keys.getOrDefault(key, ""))) {
                 try {
-                    BasicFileAttributes file = Files.readAttributes(Path.of(keys.get(key)), BasicFileAttributes.class);
+                    BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
                     all.add(file.size() + " " + file.lastModifiedTime() + " " + file.fileKey());
                 } catch (IOException e) {
                     all.add(e.toString());

@@ -3,7 +3,6 @@ package io.tidemark.tls;
 import io.tidemark.config.SecurityConfig;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -54,7 +53,8 @@ public record KeyMaterial(
         if (exposed.isPresent() && SecurityConfig.isStrict(keys)) {
             throw new IllegalArgumentException(exposed.get());
         }
-        AbstractConfig config = new AbstractConfig(BrokerSecurityConfigs.CONFIG_DEF, withoutEmptyOfPem(keys), false);
+        AbstractConfig config = new AbstractConfig(
+                BrokerSecurityConfigs.CONFIG_DEF, MountedSecret.inline(withoutEmptyOfPem(keys)), false);
         Class<?> type = config.getClass("ssl.engine.factory.class");
         boolean foreign = type != null && type != DefaultSslEngineFactory.class;
         SslEngineFactory factory = foreign ? (SslEngineFactory) Utils.newInstance(type) : new DefaultSslEngineFactory();
@@ -102,9 +102,9 @@ public record KeyMaterial(
         try {
             return keyStore.isEmpty()
                     ? Optional.empty()
-                    : SecretFile.problem(Path.of(keyStore)).map(open -> KEY_STORE + ": " + open);
+                    : SecretFile.problem(MountedSecret.keyFile(keyStore)).map(open -> KEY_STORE + ": " + open);
         } catch (NoSuchFileException e) {
-            throw new IllegalArgumentException(KEY_STORE + ": the file " + keyStore + " does not exist", e);
+            throw new IllegalArgumentException(KEY_STORE + ": the file " + e.getFile() + " does not exist", e);
         }
     }
 

@@ -27,8 +27,8 @@ import org.apache.kafka.common.config.types.Password;
 
 /** Reads the PEM key stores that Kafka's reader cannot: those with an Ed25519, Ed448 or RSA-PSS key (U1.2). */
 final class PemKey {
-    private static final String KEY = "ssl.keystore.key";
-    private static final String CHAIN = "ssl.keystore.certificate.chain";
+    static final String KEY = "ssl.keystore.key";
+    static final String CHAIN = "ssl.keystore.certificate.chain";
     private static final String PASSWORD = "ssl.key.password";
 
     /** The keys of the configuration that describe a PEM key store. */

@@ -53,7 +53,9 @@ public final class SecretProperties {
         addFinding(warnings, () -> inClear(file, SavedText.properties(file)));
         new TreeMap<>(security.values()).forEach((key, value) -> {
             if (key.endsWith(KeyMaterial.KEY_STORE) && !value.isEmpty()) {
-                addFinding(warnings, () -> SecretFile.problem(Path.of(value)).map(open -> key + ": " + open));
+                addFinding(
+                        warnings,
+                        () -> SecretFile.problem(MountedSecret.keyFile(value)).map(open -> key + ": " + open));
             }
         });
         String jaas = System.getProperty("java.security.auth.login.config");

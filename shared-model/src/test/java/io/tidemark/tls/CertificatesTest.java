@@ -95,6 +95,25 @@ class CertificatesTest {
     }
 
     @Test
+    void folderOfAKubernetesSecretIsReadAndRenewed() throws Exception {
+        key = directory.resolve("secret");
+        SecretFile.write(key.resolve("tls.key"), first.keyPem());
+        Files.writeString(key.resolve("tls.crt"), Issued.pem(first.certificate()));
+        Certificates certificates = open();
+
+        Issued second = NODES.issue("broker-1", "localhost", "127.0.0.1");
+        SecretFile.write(key.resolve("tls.key"), second.keyPem());
+        certificates.look();
+        assertThat(certificates.own()).isEqualTo(first.certificate());
+        SecretFile.write(key.resolve("tls.crt"), Issued.pem(second.certificate()));
+        certificates.look();
+        assertThat(certificates.own()).isEqualTo(second.certificate());
+
+        SecretFile.write(key.resolve("tls.key"), second.keyPem().replace("PRIVATE", "EC PRIVATE"));
+        assertThatThrownBy(this::open).hasMessageContaining("tls.key is not in PKCS#8");
+    }
+
+    @Test
     void encryptedEdwardsKeyNeedsItsPassword() throws Exception {
         Issued issued = NODES.issue(KeyKind.ED25519, "broker-1");
         String algorithm = "PBEWithHmacSHA256AndAES_256";
