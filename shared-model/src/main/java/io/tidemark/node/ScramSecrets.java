@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.ScramUser;
 import io.tidemark.model.metadata.Secret;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.Base64;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
@@ -40,6 +41,20 @@ public final class ScramSecrets {
         try {
             byte[] salted = formatter(user).saltedPassword(password, salt, iterations);
             return ofSaltedPassword(user, salted, salt, iterations);
+        } catch (GeneralSecurityException e) {
+            throw unavailable(user, e);
+        }
+    }
+
+    /** Returns the value of {@code format --add-scram} for any password, also one that this syntax cannot quote. */
+    public static String argument(String name, String password) {
+        ScramUser user = new ScramUser(name, ScramUser.SHA_512);
+        byte[] salt = random().bytes();
+        try {
+            byte[] salted = formatter(user).saltedPassword(password, salt, ScramKeys.MIN_ITERATIONS);
+            Base64.Encoder base64 = Base64.getEncoder();
+            return user.mechanismName() + "=[name=" + name + ",salt=" + base64.encodeToString(salt) + ",saltedpassword="
+                    + base64.encodeToString(salted) + "]";
         } catch (GeneralSecurityException e) {
             throw unavailable(user, e);
         }

@@ -3,16 +3,19 @@ package io.tidemark.broker.app;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.ControllerConfig;
 import io.tidemark.config.NodeConfig;
+import io.tidemark.config.SavedText;
 import io.tidemark.config.Variables;
 import io.tidemark.node.AnyDirectory;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
 import io.tidemark.node.FormatMain;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.ScramSecrets;
 import io.tidemark.quorum.ratis.BlankStart;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
@@ -31,6 +34,8 @@ import java.util.stream.Stream;
 public final class ContainerMain {
     /** All nodes of a cluster must choose the same id without asking each other. */
     private static final String DEFAULT_CLUSTER = "tidemark";
+
+    private static final String ADMIN_PASSWORD = "TIDEMARK_ADMIN_PASSWORD_FILE";
 
     private static final long RESOLVE_AGAIN_MS = 500;
 
@@ -103,14 +108,33 @@ public final class ContainerMain {
             if (DirectoryIdentity.read(controller.directory()).isPresent()
                     || BlankStart.mustJoin(controller, cluster, System.out::println)) {
                 words.add("--no-initial-controllers");
-            } else if (!controller.quorumNamed()) {
-                words.add("--standalone");
+            } else {
+                words.addAll(firstUser(environment));
+                if (!controller.quorumNamed()) {
+                    words.add("--standalone");
+                }
             }
         }
         if (FormatMain.run(words, System.out, System.err) != 0) {
             throw new IOException(
                     "check CLUSTER_ID, KAFKA_NODE_ID and KAFKA_LOG_DIRS, and that the container's user can write to the volume");
         }
+    }
+
+    /** Returns the options of {@code format} that give a new cluster the user "admin", if a variable asks for it. */
+    private static List<String> firstUser(Map<String, String> environment) throws IOException {
+        String name = environment.getOrDefault(ADMIN_PASSWORD, "");
+        if (name.isEmpty()) {
+            return List.of();
+        }
+        Path file = Path.of(name);
+        String password = Files.isReadable(file)
+                ? SavedText.read(file).lines().findFirst().orElse("")
+                : "";
+        if (password.isEmpty()) {
+            throw new IOException(ADMIN_PASSWORD + " must name a readable file with the password in its first line");
+        }
+        return List.of("--add-scram", ScramSecrets.argument("admin", password));
     }
 
     /** As in Bitnami's image, its variable names the cluster only for a blank node. */
