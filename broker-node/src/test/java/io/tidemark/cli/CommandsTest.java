@@ -373,9 +373,17 @@ class CommandsTest {
         assertThat(run(0, "balance resume --json").json().get("mode").asText()).isEqualTo("on");
         run(0, "balance unpin balanced");
         assertThat(run(1, "balance unpin absent").err).contains("absent does not exist");
-        List.of("balance pause", "balance pause soon", "balance off", "retire 1 --wait --cancel")
+        List.of(
+                        "balance pause",
+                        "balance pause soon",
+                        "balance off",
+                        "retire 1 --wait --cancel",
+                        "retire",
+                        "retire 1 --check-all-but 2")
                 .forEach(wrong -> run(2, wrong));
         assertThat(run(1, "retire 1").err).contains("first add a broker");
+        run(0, "retire --check-all-but 1,2,3");
+        assertThat(run(1, "retire --check-all-but 2,3").out).contains("run: tidemark retire 1");
     }
 
     @Test

@@ -90,17 +90,22 @@ public final class NodeFileMain {
     }
 
     @Command(name = "safe-to-stop", description = "Shows whether clients and the quorum can do without these nodes.")
-    int safeToStop(@Parameters(paramLabel = "N", arity = "1..*") List<Integer> ids)
+    int safeToStop(
+            @Parameters(paramLabel = "N", arity = "1..*") List<Integer> ids,
+            @Option(names = "--wait", paramLabel = "SECONDS", description = "waits at most this long until they can")
+                    int seconds)
             throws IOException, InterruptedException {
         NodeFileCluster cluster = find();
         Set<Integer> known = new TreeSet<>(cluster.brokerIds());
         cluster.controllers().forEach(controller -> known.add(controller.id()));
+        known.add(node.nodeId());
         if (!known.containsAll(ids)) {
             throw new IOException("not all of the nodes " + ids + " are known; the controllers name " + known);
         }
         // Without an answer about the brokers, each node may be one.
         return report(
                 cluster,
+                "--wait=" + seconds,
                 "--safe-to-stop",
                 list(ids),
                 "--brokers",

@@ -32,8 +32,8 @@ public final class Retire extends ClientCommand {
     /** The interval between polls. */
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    @Parameters(index = "0", paramLabel = "BROKER", description = "its id")
-    private int id;
+    @Parameters(index = "0", arity = "0..1", paramLabel = "BROKER", description = "its id")
+    private Integer id;
 
     @Option(
             names = "--wait",
@@ -44,6 +44,13 @@ public final class Retire extends ClientCommand {
     @Option(names = "--cancel", description = "ends the retirement")
     private boolean cancel;
 
+    @Option(
+            names = "--check-all-but",
+            paramLabel = "ID",
+            split = ",",
+            description = "changes nothing, and fails unless all other brokers can be removed")
+    private Set<Integer> staying;
+
     /** The notes that were already printed, without their digits. */
     private final Set<String> told = new HashSet<>();
     /** The text of the progress line, which a timer thread reads. */
@@ -51,7 +58,11 @@ public final class Retire extends ClientCommand {
 
     @Override
     protected void checkUsage() {
-        if (await && cancel) {
+        if (staying == null && id == null) {
+            throw Failure.ofUsage("retire needs the id of a BROKER");
+        } else if (staying != null && (id != null || await || cancel)) {
+            throw Failure.ofUsage("--check-all-but takes no BROKER, --wait or --cancel");
+        } else if (await && cancel) {
             throw Failure.ofUsage("--wait and --cancel exclude each other");
         }
     }
@@ -60,6 +71,10 @@ public final class Retire extends ClientCommand {
     protected void run(Cluster cluster) throws IOException {
         OwnCalls calls = new OwnCalls(cluster);
         BalanceReport before = calls.balance();
+        if (staying != null) {
+            checkOthers(before);
+            return;
+        }
         calls.order(OwnResource.BALANCE, cancel ? OwnResource.KEEP : OwnResource.RETIRE, id);
         if (!await) {
             print(
@@ -91,6 +106,30 @@ public final class Retire extends ClientCommand {
             terminal.note("its line in " + inventory.get().file()
                     + " is now a comment; disable its systemd unit if it has one");
         }
+    }
+
+    /** An empty broker that runs must retire too, because it could get a replica before it stops. */
+    private void checkOthers(BalanceReport report) {
+        List<BalanceReport.Broker> needed = report.brokers().stream()
+                .filter(broker -> !staying.contains(broker.id()))
+                .filter(broker -> broker.replicas() > 0 || (broker.present() && !broker.retiring()))
+                .toList();
+        print(
+                Table.object(
+                        "needed", needed.stream().map(BalanceReport.Broker::id).toList()),
+                needed.isEmpty()
+                        ? List.of("no other broker has replicas")
+                        : needed.stream().map(Retire::remedy).toList());
+        if (!needed.isEmpty()) {
+            throw new Failure("remove these brokers only when they are retiring and empty");
+        }
+    }
+
+    private static String remedy(BalanceReport.Broker broker) {
+        return "broker " + broker.id() + " has " + Text.count(broker.replicas(), "replica")
+                + (broker.retiring()
+                        ? " left; 'tidemark balance' shows the progress"
+                        : "; run: tidemark retire " + broker.id());
     }
 
     /** Waits until the broker has no replicas and, unless it may run, until it has stopped. */

@@ -50,6 +50,7 @@ public final class StatusMain implements Callable<Integer> {
     private static final long HEALTH_TIMEOUT_MS = 3_000;
 
     private static final long LOOK_AGAIN_MS = 200;
+    private static final long ASK_ABOUT_STOP_AGAIN_MS = 1_000;
     /** Limit for the search of the metadata log for how brokers left. */
     private static final long SEARCH_TIMEOUT_MS = 3_000;
 
@@ -84,7 +85,7 @@ public final class StatusMain implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "with --health: wait until the cluster is healthy, at most this long")
+            description = "with --health or --safe-to-stop: wait for a good answer, at most this long")
     private int waitSeconds;
 
     @Option(
@@ -217,6 +218,21 @@ public final class StatusMain implements Callable<Integer> {
     }
 
     private int safeToStop() throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        SafeToStop answer = askAboutStop();
+        while (!answer.safe() && System.nanoTime() < deadline) {
+            TimeUnit.MILLISECONDS.sleep(ASK_ABOUT_STOP_AGAIN_MS);
+            answer = askAboutStop();
+        }
+        if (json) {
+            out.println(SafeToStopText.json(toStop, answer));
+        } else {
+            SafeToStopText.print(out, toStop, answer);
+        }
+        return answer.safe() ? 0 : 1;
+    }
+
+    private SafeToStop askAboutStop() throws InterruptedException {
         List<Integer> voters =
                 voters().stream().map(QuorumVoter::id).filter(toStop::contains).toList();
         List<Integer> brokers = toStop.stream()
@@ -229,12 +245,7 @@ public final class StatusMain implements Callable<Integer> {
         if (!brokers.isEmpty()) {
             answer = answer.and(SafeToStop.brokers(look(StatusProbe.TIMEOUT_MS), brokers));
         }
-        if (json) {
-            out.println(SafeToStopText.json(toStop, answer));
-        } else {
-            SafeToStopText.print(out, toStop, answer);
-        }
-        return answer.safe() ? 0 : 1;
+        return answer;
     }
 
     private SafeToStop controllersToStop(List<Integer> ids) {
