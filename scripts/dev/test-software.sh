@@ -3,7 +3,8 @@
 # on this machine, a browser, Prometheus, sslscan. Without it these tests are skipped, and the build names them at the
 # end.
 #
-# usage: scripts/dev/test-software.sh install        installs all of it (Debian, as root)
+# usage: scripts/dev/test-software.sh install        installs all of it but Kubernetes (Debian, as root)
+#        scripts/dev/test-software.sh kubernetes     installs Kubernetes too, which takes 700 MB
 #        scripts/dev/test-software.sh check NAME     exit status 0 if it is installed, 1 if not, 2 if a right is missing
 #        scripts/dev/test-software.sh list           each name, and whether it is installed
 set -euo pipefail
@@ -11,11 +12,12 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs java-3 hosts sshd slow-disks small-disks faketime
-  browser browser-driver prometheus sslscan containers images cgroups shells loop-devices)
+  browser browser-driver prometheus sslscan containers images cgroups shells loop-devices helm kubernetes)
 KAFKAJS_VERSION=2.2.4
 JAVA_3_VERSION=3.9.1
 # Not below target: "mvn clean" must not remove it.
 CLIENTS=$ROOT/.clients
+CACHE=~/.cache/tidemark
 MISSING=1
 NOT_ALLOWED=2
 
@@ -34,6 +36,10 @@ has_faketime() {
 
 has_browser() {
   command -v chromium >/dev/null || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null
+}
+
+has_pod_network() {
+  [[ -x /usr/lib/cni/bridge ]] && hash dnsmasq iptables busybox 2>/dev/null && ! ldd /bin/busybox &>/dev/null
 }
 
 # Hosts are network namespaces. Only root can create them, and not on every machine.
@@ -90,6 +96,11 @@ check() {
       command -v debootstrap >/dev/null && command -v ip >/dev/null || return $MISSING
       unshare --mount --net --pid --fork --mount-proc true 2>/dev/null || return $NOT_ALLOWED
       ;;
+    helm) [[ -x $CACHE/helm/bin/helm ]] || return $MISSING ;;
+    kubernetes)
+      [[ -x $CACHE/kubernetes/bin/kubelet ]] && has_pod_network && check helm && check images || return $MISSING
+      check containers
+      ;;
     shells) command -v zsh >/dev/null && command -v fish >/dev/null || return $MISSING ;;
     *) die "unknown name $1; choose from ${NAMES[*]}" ;;
   esac
@@ -118,6 +129,21 @@ install_java_3() {
   mkdir -p "$CLIENTS/java-3"
   (cd "$CLIENTS/java-3" && mvn -B -q -Dstyle.color=never org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy \
     "-Dartifact=org.apache.kafka:kafka-clients:$JAVA_3_VERSION" -Dmdep.stripVersion "-DoutputDirectory=$PWD")
+}
+
+# Installs packages that Debian lacks in the folder $1 of the cache.
+install_from_conda_forge() {
+  command -v micromamba >/dev/null || die "missing: micromamba, which installs ${*:2} from conda-forge"
+  micromamba create -q -y -p "$CACHE/$1" --override-channels -c conda-forge "${@:2}"
+}
+
+install_kubernetes() {
+  local packages=(containernetworking-plugins dnsmasq-base iptables busybox-static)
+  if ! has_pod_network; then
+    need_apt "${packages[@]}"
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${packages[@]}"
+  fi
+  [[ -x $CACHE/kubernetes/bin/kubelet ]] || install_from_conda_forge kubernetes kubernetes-{server,client}=1.34 etcd
 }
 
 install_all() {
@@ -153,11 +179,13 @@ install_all() {
     npm install --silent --no-audit --no-fund --no-package-lock --prefix "$CLIENTS" "kafkajs@$KAFKAJS_VERSION"
   fi
   check java-3 || install_java_3
+  check helm || install_from_conda_forge helm kubernetes-helm=4
 }
 
 case ${1:-} in
   -h | --help) usage; exit 0 ;;
   install) install_all ;;
+  kubernetes) install_all; install_kubernetes ;;
   check)
     [[ $# -eq 2 ]] || die "check needs a name (--help explains)"
     check "$2"

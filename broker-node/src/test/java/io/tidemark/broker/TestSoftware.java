@@ -41,7 +41,11 @@ public enum TestSoftware {
     SHELLS("shells"),
     BROWSER("browser"),
     BROWSER_DRIVER("browser-driver"),
+    HELM("helm"),
     PROMETHEUS("prometheus");
+
+    /** Has a folder for Helm and one for Kubernetes, which are not on the PATH. */
+    public static final Path CACHE = Path.of(System.getProperty("user.home"), ".cache/tidemark");
 
     private static final Path SCRIPT =
             Path.of("..", "scripts", "dev", "test-software.sh").toAbsolutePath().normalize();

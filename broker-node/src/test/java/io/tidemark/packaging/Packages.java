@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Packs this build with a runtime, and runs the scripts in the resources that test a package. */
-final class Packages {
+public final class Packages {
     /** Runs a script as process 1 of its own namespaces, so that nothing outlives it. */
     static final List<String> NAMESPACES =
             List.of("unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc");
@@ -30,7 +30,7 @@ final class Packages {
     }
 
     /** Builds the OCI archive in that folder, without a registry. */
-    static Path image(Path folder) throws Exception {
+    public static Path image(Path folder) throws Exception {
         TestSoftware.require(TestSoftware.IMAGES);
         return pack(
                 folder.resolve("image.tar"), "--image", "--base", debian(folder).toString());
