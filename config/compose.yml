@@ -9,6 +9,8 @@ x-node: &node
   restart: unless-stopped
   # A node takes a quarter of this for its heap.
   mem_limit: 1g
+  ulimits:
+    nofile: 100000
   # A node hands over its leaders before it stops.
   stop_grace_period: 2m
   healthcheck:

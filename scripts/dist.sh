@@ -69,7 +69,7 @@ for script in "${SCRIPTS[@]}"; do
 done
 cp -p "$ROOT"/scripts/drill/*.py "$top/bin/drill/"
 cp -R "$ROOT"/config/drills "$ROOT"/config/*.conf "$ROOT"/config/*.properties "$ROOT"/config/*.xml "$ROOT"/config/*.yml \
-  "$ROOT"/config/*.json "$top/config/"
+  "$ROOT"/config/*.json "$ROOT"/config/helm "$top/config/"
 # The scripts are in bin in the tarball.
 moved=()
 for script in "${SCRIPTS[@]}"; do

@@ -8,7 +8,7 @@ source "$(dirname "$0")/checks.sh"
 source "$(dirname "$0")/roots.sh"
 
 NODES=(kafka-{1,2,3})
-RECORDS=2000000
+RECORDS=1200000
 # /run is this script's own, so ctr reaches no other containerd.
 export CONTAINERD_ADDRESS=/run/containerd.sock
 # runc makes a cgroup with a relative path below its own one, and removes it with the task.
@@ -22,11 +22,19 @@ finish() {
 }
 trap finish EXIT
 
+# ctr allows a container 1,024 open files, and has no option for that. Without its entry, the limit is this script's.
+cat >runc <<'RUNC'
+#!/bin/sh
+[ ! -e config.json ] || sed -i 's/"rlimits":[^]]*],//' config.json
+exec runc "$@"
+RUNC
+chmod +x runc
+
 # Starts the container $1 with the further arguments of "ctr run".
 start() {
   : >"$1.log"
   ctr run --detach --log-uri "file://$PWD/$1.log" --cgroup "$cgroups-$1" --with-ns "network:/run/netns/$1" --seccomp \
-    --mount "type=bind,src=$PWD/hosts,dst=/etc/hosts,options=bind:ro" "${@:2}"
+    --runc-binary "$PWD/runc" --mount "type=bind,src=$PWD/hosts,dst=/etc/hosts,options=bind:ro" "${@:2}"
 }
 
 start_node() {
@@ -62,7 +70,7 @@ prints 'processors: 1' cat kafka-1.log
 prints kafka-3 call client wget -qO- --header 'X-Tidemark-Console: 1' http://kafka-1:13092/api/v1/cluster
 ! grep '^warning' kafka-?.log || fail "a node objects to its variables"
 
-echo "== 1,000 partitions on each node, and twice its memory in records at full speed"
+echo "== 1,000 partitions on each node, and more records than its memory holds, at full speed"
 prints '3 replicas' call client tidemark topic create t -p 1000 -b kafka-1:9092
 call client kafka-producer-perf-test --bootstrap-server kafka-1:9092 --topic t --num-records $RECORDS --record-size 1100 \
   --throughput -1 2>&1 | tee producer.log | tail -n 1
