@@ -34,8 +34,10 @@ final class Handshakes implements InternalProtocolNegotiator.ProtocolNegotiator 
 
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
     private final Complaints complaints = new Complaints();
+    private final FramedHeartbeats frames;
 
-    Handshakes(NodeIdentity identity) {
+    Handshakes(NodeIdentity identity, FramedHeartbeats frames) {
+        this.frames = frames;
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("handshakes"));
         // Idle threads end by themselves, so nothing has to shut the pool down.
@@ -47,6 +49,7 @@ final class Handshakes implements InternalProtocolNegotiator.ProtocolNegotiator 
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+        frames.accept(grpc);
         ChannelHandler negotiation = tls.newHandler(grpc);
         return new ChannelInboundHandlerAdapter() {
             @Override

@@ -75,18 +75,23 @@ final class PortGuard implements ServerInterceptor {
      *
      * @param identity empty for a plain port
      */
-    static Parameters parameters(Optional<NodeIdentity> identity, RatisSyncs syncs, Hangups hangups) {
+    static Parameters parameters(
+            Optional<NodeIdentity> identity, RatisSyncs syncs, Hangups hangups, DirectHeartbeats heartbeats) {
         Parameters parameters = RatisProperties.parameters(identity);
         SyncedNetty.configure(parameters, syncs);
         PortGuard guard = new PortGuard(identity.isPresent());
         CommitBound bound = new CommitBound();
+        FramedHeartbeats frames = new FramedHeartbeats();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, services) -> {
-            builder.protocolNegotiator(identity.isPresent() ? new Handshakes(identity.get()) : new FirstBytes());
+            builder.protocolNegotiator(
+                    identity.isPresent() ? new Handshakes(identity.get(), frames) : new FirstBytes(frames));
             // The first interceptor is called last, so it sees only what the guard allows.
-            return builder.intercept(hangups)
+            return builder.intercept(heartbeats)
+                    .intercept(hangups)
                     .intercept(guard)
                     .intercept(bound)
                     .intercept(syncs.beforeAnswers())
+                    .intercept(frames)
                     .maxInboundMessageSize(MAX_REQUEST_BYTES)
                     .maxConcurrentCallsPerConnection(MAX_CALLS)
                     .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_S);

@@ -105,7 +105,8 @@ final class QueryAnswers {
         return answer.thenApply(feed.large()::sent).thenApply(QueryAnswers::message);
     }
 
-    private QuorumQuery.HeartbeatAnswer heartbeat(QuorumQuery.Heartbeat heartbeat) {
+    /** The caller must have checked that this controller leads and is ready. */
+    QuorumQuery.HeartbeatAnswer heartbeat(QuorumQuery.Heartbeat heartbeat) {
         long inTerm = term.getAsLong();
         AppliedState here = applied.get();
         HeartbeatOutcome beat = decisions.heartbeat(inTerm, here.image(), heartbeat, clock.mono());

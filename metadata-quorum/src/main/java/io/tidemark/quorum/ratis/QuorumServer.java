@@ -80,12 +80,13 @@ public final class QuorumServer implements AutoCloseable {
         syncs.beforeStart();
         machine.recovery(RecoveryFile.read(RecoveryFile.in(settings.directory())));
         Hangups hangups = new Hangups();
+        DirectHeartbeats heartbeats = new DirectHeartbeats(machine.answers());
         RaftProperties properties = RatisProperties.server(settings, forming ? votersBefore() : 0);
         server = RaftServer.newBuilder()
                 .setServerId(RatisProperties.peerId(settings.nodeId()))
                 .setGroup(group)
                 .setProperties(properties)
-                .setParameters(PortGuard.parameters(settings.security().identity(), syncs, hangups))
+                .setParameters(PortGuard.parameters(settings.security().identity(), syncs, hangups, heartbeats))
                 .setStateMachineRegistry(id -> {
                     RatisProperties.beforeDivision(properties, settings);
                     return machine;
@@ -113,6 +114,7 @@ public final class QuorumServer implements AutoCloseable {
         silentMembers = new SilentMembers(division, clock, settings.electionTimeoutMinMs());
         succession = new Succession(division, settings.electionTimeoutMinMs());
         hangups.reportTo(brokers::line, succession::hungUp);
+        heartbeats.started(division);
         if (joining) {
             join.enter();
             QuorumStorage.takesPart(settings.directory());

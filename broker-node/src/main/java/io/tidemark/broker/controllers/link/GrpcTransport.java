@@ -5,6 +5,9 @@ import io.tidemark.tls.FullHandshakes;
 import io.tidemark.tls.NodeIdentity;
 import io.tidemark.tls.TlsPolicy;
 import java.io.EOFException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,6 +24,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
@@ -45,10 +49,16 @@ final class GrpcTransport implements Transport {
     private static final int CLOSE_MS = 3_000;
 
     private final Optional<SslContext> tls;
+    private final EventLoop sockets;
     private final Executor thread;
 
-    GrpcTransport(LinkSettings settings, Executor thread) {
+    /** The connections that were not yet seen to have ended. */
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    /** @param thread runs its tasks on {@code sockets} */
+    GrpcTransport(LinkSettings settings, EventLoop sockets, Executor thread) {
         this.tls = settings.identity().map(GrpcTransport::tls);
+        this.sockets = sockets;
         this.thread = thread;
     }
 
@@ -68,23 +78,33 @@ final class GrpcTransport implements Transport {
 
     @Override
     public Wire connect(QuorumVoter to, Listener listener) {
+        FrameShortcut frames = new FrameShortcut(listener);
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(to.address())
                 // A proxy for HTTPS that the JVM is given is not meant for the controllers.
                 .proxyDetector(address -> null)
+                .eventLoopGroup(sockets)
+                .channelFactory(frames::newSocket, InetSocketAddress.class)
                 .executor(thread)
                 .disableRetry()
                 .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMessageSize(MAX_ANSWER_BYTES);
         ManagedChannel channel =
                 tls.map(builder::sslContext).orElseGet(builder::usePlaintext).build();
+        channels.removeIf(ManagedChannel::isTerminated);
+        channels.add(channel);
         return new Stream(
-                channel, RaftClientProtocolServiceGrpc.newStub(channel).unordered(new Answers(listener)));
+                channel,
+                RaftClientProtocolServiceGrpc.newStub(channel).unordered(new Answers(listener, frames)),
+                frames);
     }
 
-    private record Stream(ManagedChannel channel, StreamObserver<RaftClientRequestProto> requests) implements Wire {
+    private record Stream(ManagedChannel channel, StreamObserver<RaftClientRequestProto> requests, FrameShortcut frames)
+            implements Wire {
         @Override
         public void send(RaftClientRequest request) {
-            requests.onNext(ClientProtoUtils.toRaftClientRequestProto(request));
+            if (!frames.send(request)) {
+                requests.onNext(ClientProtoUtils.toRaftClientRequestProto(request));
+            }
         }
 
         @Override
@@ -96,9 +116,10 @@ final class GrpcTransport implements Transport {
         }
     }
 
-    private record Answers(Listener listener) implements StreamObserver<RaftClientReplyProto> {
+    private record Answers(Listener listener, FrameShortcut frames) implements StreamObserver<RaftClientReplyProto> {
         @Override
         public void onNext(RaftClientReplyProto reply) {
+            frames.answered(reply.getRpcReply().getCallId());
             listener.answered(ClientProtoUtils.toRaftClientReply(reply));
         }
 
@@ -118,7 +139,12 @@ final class GrpcTransport implements Transport {
         return true;
     }
 
-    /** The threads of the channels are shared by the whole process, and end by themselves. */
+    @Override
+    public boolean needsThread() {
+        return !channels.stream().allMatch(ManagedChannel::isTerminated);
+    }
+
+    /** The threads for host names and handshakes are shared by the whole process, and end by themselves. */
     @Override
     public void close() {}
 }

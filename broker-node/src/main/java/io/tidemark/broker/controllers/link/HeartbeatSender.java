@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -49,7 +48,6 @@ final class HeartbeatSender implements AutoCloseable {
     private final QuorumCaller caller;
     private final Supplier<Heartbeat> source;
     private final BiConsumer<HeartbeatAnswer, MonoTime> listener;
-    private final ScheduledThreadPoolExecutor thread;
     private final int retryMs;
     private final LeaderSilence silence;
     /** Writes the log lines. A write to the log file can block while its disk is busy, and heartbeats must not. */
@@ -71,6 +69,8 @@ final class HeartbeatSender implements AutoCloseable {
     /** Retries since the last answer. */
     private long retries;
 
+    private volatile boolean closed;
+
     HeartbeatSender(
             LinkSettings settings,
             LeaderGuess leader,
@@ -84,12 +84,9 @@ final class HeartbeatSender implements AutoCloseable {
         this.leader = leader;
         this.source = source;
         this.listener = listener;
-        this.caller = new QuorumCaller(settings, "heartbeat-calls", BACKLOG * intervalMs);
-        this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemon(settings.name() + "-heartbeat"));
-        this.thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        this.thread.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
+        this.caller = new QuorumCaller(settings, "heartbeat", BACKLOG * intervalMs);
         // With a fixed rate, all heartbeats missed during a pause of the process would be sent at once.
-        thread.scheduleWithFixedDelay(this::beatInTurn, 0, intervalMs, TimeUnit.MILLISECONDS);
+        caller.thread().scheduleWithFixedDelay(unlessClosed(this::beatInTurn), 0, intervalMs, TimeUnit.MILLISECONDS);
     }
 
     /** Sends an extra heartbeat, to report a change to the controller at once. */
@@ -208,15 +205,23 @@ final class HeartbeatSender implements AutoCloseable {
 
     private void run(Runnable task, long delayMs) {
         try {
-            thread.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+            caller.thread().schedule(unlessClosed(task), delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("closing");
         }
     }
 
+    private Runnable unlessClosed(Runnable task) {
+        return () -> {
+            if (!closed) {
+                task.run();
+            }
+        };
+    }
+
     @Override
     public void close() {
-        thread.shutdown();
+        closed = true;
         caller.close();
     }
 }

@@ -68,6 +68,11 @@ final class NettyTransport implements Transport {
     }
 
     @Override
+    public boolean needsThread() {
+        return false;
+    }
+
+    @Override
     public void close() {
         requests.shutdownNow();
         client.close();

@@ -3,15 +3,14 @@ package io.tidemark.broker.controllers.link;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.MonoClock;
-import io.tidemark.node.Threads;
 import io.tidemark.node.Uuids;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.ClientId;
@@ -22,10 +21,14 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
+import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
 
 /**
  * Sends single requests to single controllers, over its own connections. It does not retry; the caller decides.
  * Requests do not block the caller. They complete on this object's only thread, which must not be blocked.
+ * With gRPC that thread also reads and writes the sockets, so a request wakes no other.
  *
  * <p>A request fails with a {@link java.util.concurrent.TimeoutException} when the {@link Patience} ends. A
  * failure proves little: only an answer proves anything about a command.
@@ -33,9 +36,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 final class QuorumCaller implements CommandSender.Caller {
     private static final byte[] NOTHING = new byte[0];
 
+    /** The time between two checks whether the closed connections have ended. */
+    private static final long CLOSING_LOOK_MS = 20;
+
     private final ClientId client = ClientId.randomId();
     private final RaftGroupId group;
-    private final ScheduledThreadPoolExecutor thread;
+    private final EventLoop thread;
     private final Transport transport;
     /** Used on {@link #thread} only. */
     private final Patience patience;
@@ -53,13 +59,23 @@ final class QuorumCaller implements CommandSender.Caller {
         this.group = RaftGroupId.valueOf(Uuids.quorumGroup(settings.clusterId()));
         this.patience = new Patience(timeoutMs);
         String name = settings.name() + "-" + purpose;
-        // The transport may report events after the close.
-        thread = new ScheduledThreadPoolExecutor(1, Threads.daemon(name), new ThreadPoolExecutor.DiscardPolicy());
-        thread.setRemoveOnCancelPolicy(true);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        thread = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true)).next();
         transport = settings.rpc() == QuorumRpc.GRPC
-                ? new GrpcTransport(settings, thread)
-                : new NettyTransport(client, name, thread);
+                ? new GrpcTransport(settings, thread, this::execute)
+                : new NettyTransport(client, name, this::execute);
+    }
+
+    /** Returns this object's thread, for short work around the requests. It ends some time after {@link #close}. */
+    ScheduledExecutorService thread() {
+        return thread;
+    }
+
+    private void execute(Runnable event) {
+        try {
+            thread.execute(event);
+        } catch (RejectedExecutionException ended) {
+            // The transport may report events after the close.
+        }
     }
 
     static RaftPeerId peerId(QuorumVoter voter) {
@@ -172,10 +188,19 @@ final class QuorumCaller implements CommandSender.Caller {
         if (!closed) {
             closed = true;
             thread.execute(() -> {
-                thread.shutdown();
                 lines.values().forEach(ControllerLine::close);
                 transport.close();
+                endThread();
             });
+        }
+    }
+
+    /** Waits for the connections first: the end of the thread would cut them, which looks like this broker's death (B5). */
+    private void endThread() {
+        if (transport.needsThread()) {
+            thread.schedule(this::endThread, CLOSING_LOOK_MS, TimeUnit.MILLISECONDS);
+        } else {
+            thread.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -14,6 +14,9 @@ interface Transport {
     /** True if a connection can die without an error, because its other end may be on another machine. */
     boolean canFallSilent();
 
+    /** True while a connection uses the caller's thread. A closed one does until the controller has ended it too. */
+    boolean needsThread();
+
     void close();
 
     /** One connection. */

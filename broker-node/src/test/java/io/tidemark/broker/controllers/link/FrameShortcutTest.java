@@ -1,0 +1,172 @@
+package io.tidemark.broker.controllers.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.config.NodeRole;
+import io.tidemark.config.QuorumRpc;
+import io.tidemark.config.QuorumVoter;
+import io.tidemark.config.SecurityConfig;
+import io.tidemark.model.codec.QueryCodec;
+import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.node.Uuids;
+import io.tidemark.quorum.TestNodes;
+import io.tidemark.quorum.ratis.QuorumHarness;
+import io.tidemark.quorum.ratis.QuorumServer;
+import io.tidemark.quorum.ratis.ScriptedDecisions;
+import io.tidemark.tls.NodeIdentity;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
+import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Heartbeats bypass gRPC, and are still refused whenever a message would be (B5). */
+@Tag("cluster")
+class FrameShortcutTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final int BEATS = 100;
+
+    @TempDir
+    private Path folder;
+
+    /** One connection to a controller, which counts the events that pass through gRPC. */
+    private static final class Line implements Transport.Listener, AutoCloseable {
+        private final EventLoop thread = new NioEventLoopGroup(1).next();
+        private final AtomicInteger events = new AtomicInteger();
+        private final RaftClientRequest.Builder requests;
+        private final Transport.Wire wire;
+        private volatile CompletableFuture<RaftClientReply> answer = new CompletableFuture<>();
+
+        Line(QuorumVoter to, String clusterId, Optional<NodeIdentity> identity) {
+            LinkSettings settings = new LinkSettings("broker-1", List.of(to), clusterId, QuorumRpc.GRPC, 250, identity);
+            wire = new GrpcTransport(settings, thread, event -> {
+                        events.incrementAndGet();
+                        thread.execute(event);
+                    })
+                    .connect(to, this);
+            requests = RaftClientRequest.newBuilder()
+                    .setClientId(ClientId.randomId())
+                    .setServerId(QuorumCaller.peerId(to))
+                    .setGroupId(RaftGroupId.valueOf(Uuids.quorumGroup(clusterId)))
+                    .setType(RaftClientRequest.readRequestType(true));
+        }
+
+        RaftClientReply beat(int broker) throws Exception {
+            byte[] heartbeat = QueryCodec.encode(new QuorumQuery.Heartbeat(broker, Long.MAX_VALUE, -1, true, true));
+            RaftClientRequest request = requests.setCallId(QuorumCaller.newCall())
+                    .setMessage(Message.valueOf(ByteString.copyFrom(heartbeat)))
+                    .build();
+            answer = new CompletableFuture<>();
+            thread.execute(() -> wire.send(request));
+            RaftClientReply reply = answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            assertThat(reply.getCallId()).isEqualTo(request.getCallId());
+            return reply;
+        }
+
+        /** The answer to the second heartbeat follows that to the offer. */
+        int eventsAfterTheOffer() throws Exception {
+            beat(1);
+            beat(1);
+            thread.submit(() -> events.set(0)).get();
+            for (int i = 0; i < BEATS; i++) {
+                assertThat(QueryCodec.decodeHeartbeat(
+                                        beat(1).getMessage().getContent().toByteArray())
+                                .term())
+                        .isPositive();
+            }
+            return events.get();
+        }
+
+        @Override
+        public void answered(RaftClientReply reply) {
+            answer.complete(reply);
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            answer.completeExceptionally(cause);
+        }
+
+        @Override
+        public void close() {
+            thread.execute(wire::close);
+            thread.shutdownGracefully();
+        }
+    }
+
+    private static QuorumVoter active(QuorumHarness quorum) {
+        int id = quorum.leader().nodeId();
+        return quorum.voters().stream()
+                .filter(voter -> voter.id() == id)
+                .findAny()
+                .orElseThrow();
+    }
+
+    @Test
+    void controllerThatLostItsMajorityRefusesFrames() throws Exception {
+        try (QuorumHarness quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
+                Line line = new Line(active(quorum), quorum.clusterId(), Optional.empty())) {
+            QuorumServer first = quorum.leader();
+            assertThat(line.eventsAfterTheOffer()).isZero();
+
+            int second = quorum.another().id();
+            quorum.join(second);
+            quorum.kill(second);
+            Awaitility.await("the loss of the majority").atMost(PATIENCE).until(() -> !first.leads());
+
+            assertThat(line.beat(1).getException()).isInstanceOf(NotLeaderException.class);
+        }
+    }
+
+    @Test
+    void frameSpeaksOnlyForTheBrokerOfTheCertificate() throws Exception {
+        try (TestNodes nodes = new TestNodes(folder);
+                QuorumHarness quorum = QuorumHarness.secured(folder, 1, nodes, Map.of());
+                NodeIdentity identity = NodeIdentity.ofNode(
+                                new SecurityConfig(
+                                        nodes.keys(nodes.issuer().issue("broker-1")), Optional.of("CONTROLLER")),
+                                1,
+                                Set.of(NodeRole.BROKER))
+                        .orElseThrow();
+                Line line = new Line(active(quorum), quorum.clusterId(), Optional.of(identity))) {
+            assertThat(line.eventsAfterTheOffer()).isZero();
+            assertThatThrownBy(() -> line.beat(2)).hasStackTraceContaining("only the certificate of node 2");
+        }
+    }
+
+    @Test
+    void brokerOfAnotherClusterIsRefused() throws Exception {
+        try (QuorumHarness quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
+                Line line = new Line(active(quorum), "BBBBBBBBBBBBBBBBBBBBBA", Optional.empty())) {
+            assertThatThrownBy(() -> line.beat(1)).hasCauseInstanceOf(GroupMismatchException.class);
+        }
+    }
+
+    @Test
+    void controllerThatKnowsNoFramesGetsMessages() throws Exception {
+        try (SlowController older = new SlowController(1);
+                Line line = new Line(older.voter(), "AAAAAAAAAAAAAAAAAAAAAA", Optional.empty())) {
+            assertThat(line.eventsAfterTheOffer()).isPositive();
+            assertThat(older.requests).hasValue(BEATS + 2);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.tidemark.quorum.ratis;
+
+import io.tidemark.model.codec.HeartbeatFrame;
+import io.tidemark.model.codec.QueryCodec;
+import io.tidemark.model.metadata.QuorumQuery;
+import org.apache.ratis.proto.RaftProtos.ClientMessageEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * Answers brokers' heartbeats on the thread that receives them. Ratis would pass each through two more pools of threads
+ * and add the progress of all controllers to the answer, which is much of the work of an idle cluster.
+ *
+ * <p>It answers only if Ratis would: the request is for this group, and this controller runs, leads and is ready. Every
+ * other request goes on to Ratis, so all refusals come from there. Brokers of any version read both kinds of answer.
+ */
+final class DirectHeartbeats implements ServerInterceptor {
+    private final QueryAnswers answers;
+
+    /** Null until the server has started. */
+    private volatile RaftServer.Division division;
+
+    DirectHeartbeats(QueryAnswers answers) {
+        this.answers = answers;
+    }
+
+    void started(RaftServer.Division started) {
+        division = started;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (!RaftClientProtocolServiceGrpc.SERVICE_NAME.equals(
+                call.getMethodDescriptor().getServiceName())) {
+            return next.startCall(call, headers);
+        }
+        SharedCall<Q, A> shared = new SharedCall<>(call);
+        return new SimpleForwardingServerCallListener<>(next.startCall(shared, headers)) {
+            @Override
+            @SuppressWarnings("unchecked")
+            public void onMessage(Q message) {
+                RaftClientReplyProto reply = answer((RaftClientRequestProto) message);
+                if (reply == null) {
+                    super.onMessage(message);
+                } else {
+                    shared.sendMessage((A) reply);
+                    shared.request(1);
+                }
+            }
+        };
+    }
+
+    /** Returns null for any other request, and for a damaged one. */
+    static QuorumQuery.Heartbeat heartbeatIn(RaftClientRequestProto request) {
+        ByteString query = request.getMessage().getContent();
+        if (!request.getRead().getPreferNonLinearizable()
+                || request.getRead().getDummy()
+                || query.size() > HeartbeatFrame.MOST_BYTES) {
+            return null;
+        }
+        try {
+            return QueryCodec.decodeQuery(query.toByteArray()) instanceof QuorumQuery.Heartbeat heartbeat
+                    ? heartbeat
+                    : null;
+        } catch (RuntimeException e) {
+            return null;
+        }
+    }
+
+    /** Returns null if the request is left to Ratis. */
+    private RaftClientReplyProto answer(RaftClientRequestProto request) {
+        RaftRpcRequestProto header = request.getRpcRequest();
+        QuorumQuery.Heartbeat heartbeat = heartbeatIn(request);
+        if (heartbeat == null || !leads(header.getRaftGroupId().getId())) {
+            return null;
+        }
+        try {
+            return reply(header, QueryCodec.encode(answers.heartbeat(heartbeat)));
+        } catch (RuntimeException e) {
+            // The state machine meets the same failure, and answers with it.
+            return null;
+        }
+    }
+
+    private boolean leads(ByteString group) {
+        if (division == null
+                || !division.getMemberId().getGroupId().toByteString().equals(group)) {
+            return false;
+        }
+        DivisionInfo info = division.getInfo();
+        return info.getLifeCycleState() == LifeCycle.State.RUNNING && info.isLeader() && info.isLeaderReady();
+    }
+
+    private RaftClientReplyProto reply(RaftRpcRequestProto header, byte[] answer) {
+        return RaftClientReplyProto.newBuilder()
+                .setRpcReply(RaftRpcReplyProto.newBuilder()
+                        .setRequestorId(header.getRequestorId())
+                        .setReplyId(division.getId().toByteString())
+                        .setRaftGroupId(header.getRaftGroupId())
+                        .setCallId(header.getCallId())
+                        .setSuccess(true))
+                .setMessage(ClientMessageEntryProto.newBuilder().setContent(UnsafeByteOperations.unsafeWrap(answer)))
+                .build();
+    }
+
+    /** Lets both Ratis and this class answer on one call, which is not thread-safe and takes its headers only once. */
+    private static final class SharedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        private boolean headersSent;
+        private boolean closed;
+
+        SharedCall(ServerCall<Q, A> call) {
+            super(call);
+        }
+
+        @Override
+        public synchronized void sendHeaders(Metadata headers) {
+            if (!headersSent) {
+                headersSent = true;
+                super.sendHeaders(headers);
+            }
+        }
+
+        @Override
+        public synchronized void sendMessage(A answer) {
+            if (!closed) {
+                sendHeaders(new Metadata());
+                super.sendMessage(answer);
+            }
+        }
+
+        @Override
+        public synchronized void close(Status status, Metadata trailers) {
+            closed = true;
+            super.close(status, trailers);
+        }
+    }
+}
