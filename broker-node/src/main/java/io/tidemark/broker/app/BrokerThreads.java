@@ -19,7 +19,11 @@ final class BrokerThreads {
     private static final long PATIENCE_MS = 10_000;
     private static final long LOOK_MS = 100;
 
+    /** Periodic jobs are due at multiples of this time, so that they share their thread's wake-ups. */
+    private static final long STEP_NANOS = 100_000_000;
+
     private final String prefix;
+    private final long createdNanos = System.nanoTime();
     private volatile long patienceMs = PATIENCE_MS;
     private final ThreadPoolExecutor blocking;
     private final ThreadPoolExecutor flushes;
@@ -40,7 +44,9 @@ final class BrokerThreads {
         this.readers = pool(READERS, "reader");
         this.isrChanges = new ScheduledThreadPoolExecutor(
                 1, Threads.numberedDaemons(prefix + "isr"), new ThreadPoolExecutor.DiscardPolicy());
-        this.scheduler = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons(prefix + "scheduler"));
+        this.scheduler = new ScheduledThreadPoolExecutor(
+                1, Threads.numberedDaemons(prefix + "scheduler"), new ThreadPoolExecutor.DiscardPolicy());
+        scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.cleaner = new ScheduledThreadPoolExecutor(
                 1, Threads.numberedDaemons(prefix + "cleaner"), new ThreadPoolExecutor.DiscardPolicy());
         cleaner.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -75,9 +81,25 @@ final class BrokerThreads {
         return isrChanges;
     }
 
-    /** Runs {@code work} after {@code firstMs}, and then {@code periodMs} after the end of each run. */
+    /** Runs {@code work} after {@code firstMs}, and then {@code periodMs} after the end of each run, within half a step. */
     void every(long firstMs, long periodMs, Runnable work) {
-        scheduler.scheduleWithFixedDelay(work, firstMs, periodMs, TimeUnit.MILLISECONDS);
+        repeat(TimeUnit.MILLISECONDS.toNanos(firstMs), TimeUnit.MILLISECONDS.toNanos(periodMs), work);
+    }
+
+    private void repeat(long delayNanos, long periodNanos, Runnable work) {
+        scheduler.schedule(
+                () -> {
+                    work.run();
+                    repeat(inStep(periodNanos, System.nanoTime() - createdNanos), periodNanos, work);
+                },
+                delayNanos,
+                TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns the delay to the step nearest to the end of the period. A period that is no multiple of a step is kept. */
+    private static long inStep(long periodNanos, long nowNanos) {
+        long pastStep = (nowNanos + STEP_NANOS / 2) % STEP_NANOS - STEP_NANOS / 2;
+        return periodNanos % STEP_NANOS == 0 ? periodNanos - pastStep : periodNanos;
     }
 
     /** Like {@link #every}, on a thread that never waits for the disk. {@code work} must not block either. */
