@@ -12,7 +12,7 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs java-3 hosts sshd slow-disks small-disks faketime
-  browser browser-driver prometheus sslscan containers images cgroups shells loop-devices helm kubernetes)
+  browser browser-driver prometheus sslscan prlimit containers images cgroups shells loop-devices helm kubernetes)
 KAFKAJS_VERSION=2.2.4
 JAVA_3_VERSION=3.9.1
 # Not below target: "mvn clean" must not remove it.
@@ -89,7 +89,7 @@ check() {
     browser) has_browser || return $MISSING ;;
     browser-driver) has_browser && command -v chromedriver >/dev/null || return $MISSING ;;
     prometheus) hash prometheus promtool 2>/dev/null || return $MISSING ;;
-    sslscan) command -v sslscan >/dev/null || return $MISSING ;;
+    sslscan | prlimit) command -v "$1" >/dev/null || return $MISSING ;;
     images) hash buildah containerd ctr runc docker-compose 2>/dev/null || return $MISSING ;;
     cgroups) can_make_cgroup || return $NOT_ALLOWED ;;
     containers)
@@ -164,6 +164,7 @@ install_all() {
   for program in buildah containerd runc docker-compose; do
     command -v "$program" >/dev/null || packages+=("$program")
   done
+  check prlimit || packages+=(util-linux)
   check sslscan || packages+=(sslscan)
   command -v debootstrap >/dev/null || packages+=(debootstrap)
   check shells || packages+=(zsh fish)

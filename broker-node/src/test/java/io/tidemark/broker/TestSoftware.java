@@ -24,6 +24,7 @@ public enum TestSoftware {
     HOSTS("hosts"),
     SSHD("sshd"),
     SSLSCAN("sslscan"),
+    PRLIMIT("prlimit"),
     /** A FUSE file system that can delay writes. */
     SLOW_DISKS("slow-disks"),
     /** Small disks in memory, which can be filled quickly. */

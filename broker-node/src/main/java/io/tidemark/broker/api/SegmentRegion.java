@@ -3,6 +3,8 @@ package io.tidemark.broker.api;
 import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.net.RegionSource;
 import io.tidemark.broker.storage.log.FileSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.List;
 
@@ -17,7 +19,12 @@ public record SegmentRegion(FileSlice slice) implements RegionSource {
 
     @Override
     public FileChannel channel() {
-        return slice.channel().orElseThrow(() -> new IllegalStateException("only real files are sent"));
+        return slice.channel().orElse(null);
+    }
+
+    @Override
+    public void read(ByteBuffer target, int from) throws IOException {
+        slice.read(target, from);
     }
 
     @Override

@@ -105,7 +105,7 @@ public final class Broker {
         this.quorum = parts.add(new QuorumWiring(broker, link, storage, threads, new AsMember()));
         parts.add(Part.onClose(secured::close));
         parts.add(access);
-        NetworkWiring network = parts.add(new NetworkWiring(broker, secured));
+        NetworkWiring network = parts.add(new NetworkWiring(broker, secured, storage.descriptors()));
         QuotaWiring quotas = parts.add(new QuotaWiring(broker, network, access));
         this.loops = parts.add(new LoopWiring(broker, storage, threads, quorum));
         Partitions partitions = loops.partitions();

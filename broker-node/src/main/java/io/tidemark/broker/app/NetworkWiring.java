@@ -30,10 +30,12 @@ final class NetworkWiring implements Part {
 
     private final BrokerContext broker;
     private final SecuredListeners secured;
+    private final Descriptors descriptors;
     private final NetServer server;
     private final Reception reception;
 
-    NetworkWiring(BrokerContext broker, SecuredListeners secured) {
+    NetworkWiring(BrokerContext broker, SecuredListeners secured, Descriptors descriptors) {
+        this.descriptors = descriptors;
         this.broker = broker;
         this.secured = secured;
         this.server = new NetServer(
@@ -64,7 +66,7 @@ final class NetworkWiring implements Part {
 
     /** Reserves file descriptors for the files of logs, so that connections cannot use them up. */
     private void keepRoom() {
-        server.room(Descriptors.roomForConnections(server.connectionCount()));
+        server.room(descriptors.divide(server.connectionCount()));
     }
 
     @Override

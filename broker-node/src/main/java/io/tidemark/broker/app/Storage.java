@@ -33,6 +33,7 @@ final class Storage implements Part {
     private static final long CHECKPOINT_LOGS_MS = 60_000;
 
     private final BrokerContext broker;
+    private final Descriptors descriptors;
     private final DataDrives drives;
     /** The threads of each directory. The only directory of a broker shares the broker's. */
     private final Map<Path, BrokerThreads> diskThreads = new HashMap<>();
@@ -49,6 +50,8 @@ final class Storage implements Part {
             throws IOException {
         this.broker = broker;
         this.watch = new BrokerThreads("broker-" + broker.id() + "-disk-watch-");
+        this.descriptors = new Descriptors(
+                broker.id(), broker.config().disks().directories().size());
         DrivePorts ports = ports(broker, machine);
         boolean several = ports.config().several();
         this.drives = several
@@ -73,7 +76,7 @@ final class Storage implements Part {
                 several);
     }
 
-    private static DrivePorts ports(BrokerContext broker, SlowMachine machine) {
+    private DrivePorts ports(BrokerContext broker, SlowMachine machine) {
         BrokerConfig config = broker.config();
         return new DrivePorts(
                 broker.id(),
@@ -83,7 +86,7 @@ final class Storage implements Part {
                 config.security(),
                 broker.node(),
                 broker.sharesNode(),
-                () -> new RealDisk(machine::wrote, machine::synced),
+                () -> new RealDisk(machine::wrote, machine::synced, descriptors.forDirectory()),
                 broker.epoch(),
                 broker.stopping(),
                 broker.fatal());
@@ -170,6 +173,10 @@ final class Storage implements Part {
             drive.close();
         });
         watch.stop();
+    }
+
+    Descriptors descriptors() {
+        return descriptors;
     }
 
     DataDrives drives() {

@@ -101,7 +101,7 @@ public final class MessageEncoder {
                 from = addFields(parts, from, positions.get(i));
                 if (records.get(i) instanceof RegionRecords regions) {
                     for (RegionSource region : regions.regions()) {
-                        parts.add(new SliceRegion(region));
+                        parts.add(SliceRegion.of(region));
                     }
                 } else {
                     parts.add(Unpooled.wrappedBuffer(((MemoryRecords) records.get(i)).buffer()));

@@ -1,14 +1,12 @@
 package io.tidemark.broker.net;
 
 import io.netty.buffer.ByteBuf;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * Records of a Fetch response that stay in their files until they are written to the socket. {@link Call#respond} takes
@@ -41,7 +39,7 @@ public final class RegionRecords implements BaseRecords {
         ByteBuffer copy = ByteBuffer.allocate(bytes);
         for (RegionSource region : regions) {
             copy.limit(copy.position() + region.length());
-            Utils.readFullyOrFail(region.channel(), copy, region.position(), "records");
+            region.read(copy, 0);
         }
         return MemoryRecords.readableRecords(copy.flip());
     }
@@ -55,9 +53,7 @@ public final class RegionRecords implements BaseRecords {
         try {
             for (int i = 0; i < regions.size(); i++) {
                 RegionSource region = regions.get(i);
-                if (target.writeBytes(region.channel(), region.position(), region.length()) != region.length()) {
-                    throw new EOFException();
-                }
+                region.appendTo(target, 0, region.length());
             }
             return true;
         } catch (IOException e) {

@@ -6,7 +6,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.ReferenceCountUtil;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
@@ -86,11 +85,7 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
         if (part.content instanceof ByteBuf buffer) {
             into.writeBytes(buffer, count);
         } else {
-            RegionSource region = ((SliceRegion) part.content).source();
-            count = into.writeBytes(region.channel(), region.position() + copied, count);
-            if (count <= 0) {
-                throw new EOFException("a segment was truncated while it was being sent");
-            }
+            ((SliceRegion) part.content).source().appendTo(into, copied, count);
         }
         copied += count;
         queuedBytes -= count;

@@ -4,10 +4,14 @@ import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.drill.Servers;
 import io.tidemark.drill.Waiting;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * A benchmark of three brokers with thousands of partitions of one record each. It measures their CPU and memory while idle,
@@ -22,15 +26,28 @@ record LargeCluster(String bootstrap, Servers servers, int topicCount) {
 
     /** Creates the partitions, rests for so many seconds, and measures twice as long. */
     void idle(int seconds, Figures figures, Figure cpu, Figure memory) {
-        for (int topic = 1; topic <= topicCount; topic++) {
-            new ManyPartitions(bootstrap).run("large-" + topic, PARTITIONS);
-        }
+        create();
         Waiting.seconds(seconds);
         double before = servers.brokerCpuSeconds();
         double measured = 2.0 * seconds;
         Waiting.seconds(measured);
         figures.add(cpu, (servers.brokerCpuSeconds() - before) / measured / BROKERS * 100);
         figures.add(memory, servers.brokerResidentMb() / BROKERS);
+    }
+
+    /** The producer has Kafka's timeouts: retries would only add to the work of brokers that create logs. */
+    private void create() {
+        try (Topics topics = new Topics(bootstrap);
+                KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
+                        Map.of(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap),
+                        new ByteArraySerializer(),
+                        new ByteArraySerializer())) {
+            topics.awaitBrokers();
+            for (int topic = 1; topic <= topicCount; topic++) {
+                topics.create("large-" + topic, PARTITIONS, BROKERS, Map.of("min.insync.replicas", "2"));
+                ManyPartitions.write(producer, "large-" + topic, PARTITIONS);
+            }
+        }
     }
 
     /** Stops one broker in order, after {@link #idle}. */
@@ -68,7 +85,9 @@ record LargeCluster(String bootstrap, Servers servers, int topicCount) {
         }
     }
 
-    private static boolean all(KafkaConsumer<?, ?> client, Predicate<PartitionInfo> wanted) {
-        return client.listTopics().values().stream().flatMap(List::stream).allMatch(wanted);
+    /** Asks for one topic first, because the list of all takes processor time from the brokers. */
+    private boolean all(KafkaConsumer<?, ?> client, Predicate<PartitionInfo> wanted) {
+        return client.partitionsFor("large-" + topicCount).stream().allMatch(wanted)
+                && client.listTopics().values().stream().flatMap(List::stream).allMatch(wanted);
     }
 }

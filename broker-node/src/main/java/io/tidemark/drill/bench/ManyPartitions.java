@@ -37,7 +37,8 @@ final class ManyPartitions {
         }
     }
 
-    private static void write(KafkaProducer<byte[], byte[]> producer, String topic, int partitions) {
+    /** Writes one record to each partition, and waits for all acknowledgements. */
+    static void write(KafkaProducer<byte[], byte[]> producer, String topic, int partitions) {
         AtomicReference<Exception> failure = new AtomicReference<>();
         for (int partition = 0; partition < partitions; partition++) {
             producer.send(new ProducerRecord<>(topic, partition, null, new byte[100]), (metadata, exception) -> {

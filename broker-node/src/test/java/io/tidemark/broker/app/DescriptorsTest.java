@@ -11,18 +11,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DescriptorsTest {
     @ParameterizedTest
     @CsvSource({
-        // limit, open, connections, room
-        "1024,   200,   0,   568",
-        "1024,   700, 500,   568",
-        "1024,   500,   0,   268",
-        "1024,  1000,   0,    64",
-        "100000, 9500, 500, 66000",
-        "10,      10,   0,     1",
-        "-1,     200,   0, 2147483647",
-        "1024,    -1,   0, 2147483647",
-        "9223372036854775807, 200, 0, 2147483647",
+        // limit, others, open segments, open connections, share of segments, share of connections
+        "1024,   168,   0,   0, 150, 450",
+        "1024,   168, 130,   0, 260, 340",
+        "1024,   168, 130, 420, 180, 340",
+        "1024,   168, 400,   0, 450, 150",
+        "1024,  1024,   0,   0,  32,  96",
+        "100000, 200, 9000, 500, 24438, 73314",
+        "10,      10,   0,   0,   1,   1",
+        "-1,     200,   0,   0, 2147483647, 2147483647",
+        "9223372036854775807, 200, 0, 0, 2147483647, 2147483647",
     })
-    void aQuarterIsKeptForLogsBesideWhatTheyHave(long limit, long open, int connections, int room) {
-        assertThat(Descriptors.roomForConnections(limit, open, connections)).isEqualTo(room);
+    void segmentsGetRoomToGrowAndConnectionsTheRest(
+            long limit, long others, int segments, int connections, int forSegments, int forConnections) {
+        assertThat(Descriptors.shares(limit, others, segments, connections))
+                .isEqualTo(new Descriptors.Shares(forSegments, forConnections));
     }
 }

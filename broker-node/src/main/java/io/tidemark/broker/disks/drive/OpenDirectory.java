@@ -15,6 +15,7 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.DiskGuard;
 import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Threads;
@@ -66,6 +67,7 @@ public class OpenDirectory implements Opening {
     /** Null until {@link #attach} has succeeded. */
     Disk disk;
 
+    private volatile OpenFiles openFiles = OpenFiles.UNLIMITED;
     private Boot boot;
     private SyncNotes notes;
     private OffsetIndex index;
@@ -115,6 +117,7 @@ public class OpenDirectory implements Opening {
             // The tiny writes of the notes must not count as the speed of the disk.
             notes = new SyncNotes(new RealDisk(), root, boot);
             Disk real = ports.timedDisk().get();
+            openFiles = real.openFiles();
             disk = guarded(notes.watch(real, guarded(real)));
         });
         return List.of();
@@ -127,7 +130,7 @@ public class OpenDirectory implements Opening {
     /** Blocking: recovers all logs, several at a time. */
     void recover(BrokenMoves moves, Progress progress, Function<DataDirectory, LogDirectory> wrap) throws IOException {
         long start = System.nanoTime();
-        gate.run(() -> index = RocksDbIndex.open(new RealDisk(), root.resolve(INDEX)));
+        gate.run(() -> index = RocksDbIndex.open(new RealDisk(openFiles), root.resolve(INDEX)));
         DataDirectory files = DataDirectory.open(
                 disk, root, guarded(index), boot, UUID.randomUUID().toString(), moves);
         for (Path unknown : files.unidentified()) {
@@ -222,6 +225,7 @@ public class OpenDirectory implements Opening {
     @Override
     public synchronized void close() {
         guard.shut();
+        openFiles.end();
         if (notes != null) {
             notes.close();
         }

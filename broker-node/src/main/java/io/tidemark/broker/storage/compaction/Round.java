@@ -217,6 +217,7 @@ public final class Round implements AutoCloseable {
     /** True if the current segment may go into the file that is being written. */
     private boolean fits() throws IOException {
         return merges
+                && !out.isFull()
                 && gatherer.size() + segment().size()
                         <= Math.min(log.settings().segments().bytes(), spareBytes)
                 && expireTogether(current);

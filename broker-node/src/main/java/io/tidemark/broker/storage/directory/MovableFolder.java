@@ -2,7 +2,9 @@ package io.tidemark.broker.storage.directory;
 
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.Gate;
+import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.broker.storage.log.LogName;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -170,5 +172,10 @@ final class MovableFolder implements Disk {
     @Override
     public void syncDirectory(Path directory) throws IOException {
         run(() -> disk.syncDirectory(now(directory)));
+    }
+
+    @Override
+    public OpenFiles openFiles() {
+        return get(() -> disk.openFiles());
     }
 }

@@ -46,7 +46,7 @@ public final class SyncNotes implements AutoCloseable {
     /** The hash in the notes of this run, set by {@link #watch}. */
     private volatile String boot;
 
-    /** Null until the first note, and after a failure. */
+    /** Null until {@link #watch}, and after a failure. */
     private Disk.File open;
 
     /** @param disk holds the notes, in the data directory {@code root} */
@@ -88,7 +88,12 @@ public final class SyncNotes implements AutoCloseable {
             }
         }
         try {
-            disk.create(path).close();
+            Disk.File created = disk.create(path);
+            // It stays open: a sync that is to free a descriptor must not need one.
+            synchronized (this) {
+                close();
+                open = created;
+            }
         } catch (IOException e) {
             // A broker must start on a full disk, to delete records.
             LOG.warn(

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -39,8 +38,7 @@ final class DirectFile extends ReadOnlyFile {
     }
 
     /** Throws UnsupportedOperationException or FileSystemException if the file system cannot do this. */
-    static DirectFile open(Path path) throws IOException {
-        int block = Math.toIntExact(Files.getFileStore(path).getBlockSize());
+    static DirectFile open(Path path, int block) throws IOException {
         return new DirectFile(path, FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT), block);
     }
 

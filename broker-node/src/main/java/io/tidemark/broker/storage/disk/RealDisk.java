@@ -1,9 +1,12 @@
 package io.tidemark.broker.storage.disk;
 
 import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.broker.storage.io.LostWritesException;
+import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.broker.storage.io.UnreadableException;
 import io.tidemark.node.FileLookup;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -36,36 +39,48 @@ public final class RealDisk implements Disk {
     private final Set<StandardOpenOption> access;
     private final LongConsumer wrote;
     private final LongConsumer synced;
+    private final OpenFiles openFiles;
+    /** The block size of the file system, 0 until it is needed. Java reads the table of all mounts to find it. */
+    private volatile int blockBytes;
 
     public RealDisk() {
-        this(ms -> {}, ms -> {});
+        this(OpenFiles.UNLIMITED);
+    }
+
+    public RealDisk(OpenFiles openFiles) {
+        this(ms -> {}, ms -> {}, openFiles);
     }
 
     /** The two listeners receive the duration of each small write and sync in milliseconds, on any thread. */
-    public RealDisk(LongConsumer wrote, LongConsumer synced) {
-        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), wrote, synced);
+    public RealDisk(LongConsumer wrote, LongConsumer synced, OpenFiles openFiles) {
+        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), wrote, synced, openFiles);
     }
 
-    private RealDisk(Set<StandardOpenOption> access, LongConsumer wrote, LongConsumer synced) {
+    private RealDisk(Set<StandardOpenOption> access, LongConsumer wrote, LongConsumer synced, OpenFiles openFiles) {
         this.access = access;
         this.wrote = wrote;
         this.synced = synced;
+        this.openFiles = openFiles;
     }
 
     /** For tools that only read: files can then belong to another user, or to a read-only copy. */
     public static RealDisk readOnly() {
-        return new RealDisk(Set.of(StandardOpenOption.READ), ms -> {}, ms -> {});
+        return new RealDisk(Set.of(StandardOpenOption.READ), ms -> {}, ms -> {}, OpenFiles.UNLIMITED);
     }
 
     @Override
     public File open(Path path) throws IOException {
-        return new ChannelFile(path, FileChannel.open(path, access));
+        return new ChannelFile(path, patiently(() -> FileChannel.open(path, access)));
     }
 
     @Override
     public File openPastCache(Path path) throws IOException {
         try {
-            return DirectFile.open(path);
+            if (blockBytes == 0) {
+                blockBytes = Math.toIntExact(
+                        patiently(() -> Files.getFileStore(path)).getBlockSize());
+            }
+            return patiently(() -> DirectFile.open(path, blockBytes));
         } catch (UnsupportedOperationException | FileSystemException e) {
             // Not every file system can do this. A missing file is reported by the next line.
             return open(path);
@@ -76,7 +91,7 @@ public final class RealDisk implements Disk {
     public File create(Path path) throws IOException {
         return new ChannelFile(
                 path,
-                FileChannel.open(
+                openChannel(
                         path,
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE,
@@ -96,9 +111,11 @@ public final class RealDisk implements Disk {
 
     @Override
     public List<String> list(Path directory) throws IOException {
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.map(entry -> entry.getFileName().toString()).toList();
-        }
+        return patiently(() -> {
+            try (Stream<Path> entries = Files.list(directory)) {
+                return entries.map(entry -> entry.getFileName().toString()).toList();
+            }
+        });
     }
 
     @Override
@@ -120,7 +137,7 @@ public final class RealDisk implements Disk {
 
     @Override
     public byte[] read(Path path) throws IOException {
-        return Files.readAllBytes(path);
+        return patiently(() -> Files.readAllBytes(path));
     }
 
     @Override
@@ -132,7 +149,7 @@ public final class RealDisk implements Disk {
     @Override
     public void put(Path path, byte[] content) throws IOException {
         Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
-        try (FileChannel channel = FileChannel.open(
+        try (FileChannel channel = openChannel(
                 temporary, StandardOpenOption.WRITE, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING)) {
             ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
@@ -167,7 +184,7 @@ public final class RealDisk implements Disk {
     @Override
     public void delete(Path path) throws IOException {
         try {
-            Files.walkFileTree(path, new SimpleFileVisitor<>() {
+            patiently(() -> Files.walkFileTree(path, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                     Files.deleteIfExists(file);
@@ -182,7 +199,7 @@ public final class RealDisk implements Disk {
                     Files.deleteIfExists(directory);
                     return FileVisitResult.CONTINUE;
                 }
-            });
+            }));
         } catch (NoSuchFileException e) {
             // The path is missing, which is the requested outcome.
             return;
@@ -191,9 +208,22 @@ public final class RealDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (FileChannel channel = openChannel(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
+    }
+
+    @Override
+    public OpenFiles openFiles() {
+        return openFiles;
+    }
+
+    private FileChannel openChannel(Path path, StandardOpenOption... options) throws IOException {
+        return patiently(() -> FileChannel.open(path, options));
+    }
+
+    private <T> T patiently(Gate.Query<T> needsDescriptor) throws IOException {
+        return DescriptorShortage.outlast(openFiles, needsDescriptor);
     }
 
     private static void report(LongConsumer listener, long bytes, long startNanos) {

@@ -95,13 +95,16 @@ public final class RocksDbIndex implements OffsetIndex {
     private void beginAnew(RocksDBException damage) throws IOException {
         LOG.warn("{} is damaged ({}): rebuilding the index from the segments", directory, damage.getMessage());
         closeDatabase();
-        disk.delete(directory);
-        disk.createDirectory(directory);
-        try {
-            openDatabase(true);
-        } catch (RocksDBException e) {
-            throw new IOException("cannot create the index in " + directory, e);
-        }
+        DescriptorShortage.outlast(disk.openFiles(), () -> {
+            disk.delete(directory);
+            disk.createDirectory(directory);
+            try {
+                openDatabase(true);
+                return null;
+            } catch (RocksDBException e) {
+                throw new IOException("cannot create the index in " + directory + ": " + e.getMessage(), e);
+            }
+        });
     }
 
     /** @param blank true if the directory is empty */
@@ -159,8 +162,15 @@ public final class RocksDbIndex implements OffsetIndex {
         T on(RocksDB database) throws RocksDBException;
     }
 
-    /** Runs an operation, and once more on a new database if this one turns out to be damaged. */
     private <T> T with(Work<T> work) throws IOException {
+        return DescriptorShortage.outlast(disk.openFiles(), () -> attempt(work));
+    }
+
+    /**
+     * Runs an operation, and once more on a new database if this one turns out to be damaged. A database that has lacked a
+     * descriptor counts as damaged, because it may refuse all later writes.
+     */
+    private <T> T attempt(Work<T> work) throws IOException {
         RocksDB damaged = null;
         RocksDBException damage;
         use.readLock().lock();
@@ -168,7 +178,8 @@ public final class RocksDbIndex implements OffsetIndex {
             damaged = database();
             return work.on(damaged);
         } catch (RocksDBException e) {
-            if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Corruption) {
+            boolean corrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
+            if (!corrupt && !DescriptorShortage.caused(e)) {
                 throw new IOException(e);
             }
             damage = e;

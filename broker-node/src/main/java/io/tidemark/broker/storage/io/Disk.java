@@ -88,6 +88,11 @@ public interface Disk {
     /** Makes the creations and deletions of names in this directory durable. */
     void syncDirectory(Path directory) throws IOException;
 
+    /** Returns the limit for the segment files that stay open on this disk. */
+    default OpenFiles openFiles() {
+        return OpenFiles.UNLIMITED;
+    }
+
     /** An open file. Other threads may read and {@link #sync} during a write. */
     interface File extends AutoCloseable {
         /**

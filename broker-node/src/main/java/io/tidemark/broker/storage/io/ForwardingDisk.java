@@ -1,5 +1,6 @@
 package io.tidemark.broker.storage.io;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -142,5 +143,10 @@ public abstract class ForwardingDisk implements Disk {
     @Override
     public void syncDirectory(Path directory) throws IOException {
         disk.syncDirectory(directory);
+    }
+
+    @Override
+    public OpenFiles openFiles() {
+        return disk.openFiles();
     }
 }

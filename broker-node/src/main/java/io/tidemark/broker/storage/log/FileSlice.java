@@ -1,19 +1,18 @@
 package io.tidemark.broker.storage.log;
 
-import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.model.Check;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.WritableByteChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A region of a segment file with whole batches. It keeps the file open until it is released. It starts with one
+ * A region of a segment file with whole batches. It keeps the file readable until it is released. It starts with one
  * reference, which belongs to the reader. If a truncation shortens the file below the end of the slice, copies fail
  * with an IOException. A slice for a consumer may have holes where it leaves out empty batches.
  */
@@ -22,13 +21,15 @@ public final class FileSlice {
     record Hole(int start, int end) {}
 
     private final Segment segment;
-    private final Disk.File file;
+    private final ReopeningFile file;
     private final long position;
     private final int length;
     private final List<Hole> holes;
     private final AtomicInteger references = new AtomicInteger(1);
+    /** Null unless {@link #channel} keeps the file open. */
+    private ReopeningFile.Opening lent;
 
-    private FileSlice(Segment segment, Disk.File file, long position, int length, List<Hole> holes) {
+    private FileSlice(Segment segment, ReopeningFile file, long position, int length, List<Hole> holes) {
         this.segment = segment;
         this.file = file;
         this.position = position;
@@ -101,9 +102,18 @@ public final class FileSlice {
         return length;
     }
 
-    /** The channel to send the bytes from, valid until the release; empty on a simulated disk. */
+    /**
+     * Returns the channel to send the bytes from, and keeps it open until the release. Empty if descriptors are scarce or
+     * the disk is simulated: {@link #read} works then too. One thread at a time.
+     */
     public Optional<FileChannel> channel() {
-        return file.channel();
+        try {
+            lent = lent == null ? file.lend() : lent;
+        } catch (IOException e) {
+            // The read that follows reports it.
+            return Optional.empty();
+        }
+        return lent == null ? Optional.empty() : lent.channel();
     }
 
     public FileSlice retain() {
@@ -117,6 +127,9 @@ public final class FileSlice {
         Check.that(left >= 0, "a slice is released once per reference");
         if (left > 0) {
             return false;
+        }
+        if (lent != null) {
+            lent.giveBack();
         }
         try {
             segment.release();
@@ -145,15 +158,12 @@ public final class FileSlice {
         target.position(window.position());
     }
 
-    /** Sends bytes starting at {@code from} (0 .. length). Returns how many the target accepted, possibly none. */
-    public long transferTo(long from, WritableByteChannel target) throws IOException {
+    /** Fills {@code target} with the bytes that begin {@code from} bytes into this slice. */
+    public void read(ByteBuffer target, int from) throws IOException {
         Check.that(holes.isEmpty(), "a slice is split before it is sent");
-        Optional<FileChannel> channel = file.channel();
-        if (channel.isPresent()) {
-            return channel.get().transferTo(position + from, length - from, target);
+        int bytes = target.remaining();
+        if (file.read(target, position + from) != bytes) {
+            throw new EOFException("segment " + segment.path() + " was truncated while it was being sent");
         }
-        ByteBuffer copy = ByteBuffer.allocate((int) (length - from));
-        file.read(copy, position + from);
-        return target.write(copy.flip());
     }
 }

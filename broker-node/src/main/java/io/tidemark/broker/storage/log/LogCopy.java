@@ -242,15 +242,7 @@ public final class LogCopy {
         close();
         segments.moves = segments.moves + 1;
         reader.moved();
-        for (Segment segment : segments.all()) {
-            if (segment.retain()) {
-                try {
-                    segment.reopen();
-                } finally {
-                    segment.release();
-                }
-            }
-        }
+        segments.all().forEach(Segment::moved);
     }
 
     /** Blocking: closes the open file of the copy. */

@@ -151,4 +151,9 @@ public final class NewSegment {
         return new SegmentSummary(
                 size, end, maxTimestamp, lastEpoch, maxTimestamp < 0 ? originalsMs : -1, gaps.isEmpty() ? -1 : 0);
     }
+
+    /** True if this must replace no further segment, because the swap keeps all originals open (R10.10). */
+    public boolean isFull() {
+        return originals.size() > disk.openFiles().limit() / 4;
+    }
 }

@@ -3,18 +3,16 @@ package io.tidemark.broker.storage.log;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.IndexEntry;
 import io.tidemark.broker.storage.io.LogChangedException;
-import io.tidemark.broker.storage.io.LostWritesException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One segment file of a log, named after its base offset. The file is opened at first use. It is closed when the log
- * and all {@link FileSlice}s have released it, and stays readable until then even if it was deleted. The fields belong
- * to the log's writer, except the file, the reference count and the known damage.
+ * One segment file of a log, named after its base offset. Its {@link ReopeningFile} is closed for good when the log
+ * and all {@link FileSlice}s have released it, and stays readable until then even after retention or compaction.
+ * The fields belong to the log's writer, except the file, the reference count and the known damage.
  */
 public final class Segment {
     public static final String SUFFIX = ".log";
@@ -23,16 +21,7 @@ public final class Segment {
     private final Path path;
     private final long base;
     private final AtomicInteger references = new AtomicInteger(1);
-    private Disk.File file;
-    /** The files that it had on other disks, until no reader can be using them; null if there are none. */
-    private volatile List<Disk.File> former;
-
-    private volatile boolean inLog = true;
-
-    /** Held during a sync, so that a second one waits for the result of the first. */
-    private final Object syncing = new Object();
-    /** Null unless a sync has failed. */
-    private LostWritesException lost;
+    private final ReopeningFile file;
 
     /** Bytes written. */
     int size;
@@ -64,6 +53,7 @@ public final class Segment {
         this.disk = disk;
         this.base = base;
         this.path = directory.resolve(fileName(base));
+        this.file = new ReopeningFile(disk, path);
         this.size = size;
     }
 
@@ -71,7 +61,7 @@ public final class Segment {
     static Segment create(Disk disk, Path directory, long base) throws IOException {
         Segment segment = new Segment(disk, directory, base, 0);
         segment.index = new MemoryIndex();
-        segment.file = disk.create(segment.path);
+        segment.file.create();
         return segment;
     }
 
@@ -103,29 +93,19 @@ public final class Segment {
     }
 
     /** Opens the file if necessary. The caller holds a reference. */
-    synchronized Disk.File file() throws IOException {
-        if (file == null) {
-            file = disk.open(path);
-        }
+    ReopeningFile file() throws IOException {
+        file.openOnce();
         return file;
     }
 
-    /**
-     * Makes the content durable. Once this has failed it always fails, because the kernel reports lost writes to one
-     * caller only (B28). The caller holds a reference.
-     */
+    /** Call this before the file loses its name, if its readers must not fail. The caller holds a reference. */
+    void keepOpen() throws IOException {
+        file.keepOpen();
+    }
+
+    /** See {@link ReopeningFile#sync}. The caller holds a reference. */
     void sync() throws IOException {
-        synchronized (syncing) {
-            if (lost != null) {
-                throw new LostWritesException(path, new IOException("an earlier sync has failed", lost));
-            }
-            try {
-                file().sync();
-            } catch (LostWritesException e) {
-                lost = e;
-                throw e;
-            }
-        }
+        file.sync();
     }
 
     /** Opens the file once more, to read from the device. Throws LogChangedException if it has left the log. */
@@ -175,47 +155,20 @@ public final class Segment {
         return false;
     }
 
-    /** Opens the file again after its log has moved to another disk (D9). The caller holds a reference. */
-    synchronized void reopen() throws IOException {
-        if (file != null) {
-            Disk.File moved = disk.open(path);
-            former = former == null ? new ArrayList<>(1) : former;
-            former.add(file);
-            file = moved;
-        }
-    }
-
-    private synchronized void closeFormer() {
-        if (former != null && references.get() <= (inLog ? 1 : 0)) {
-            for (Disk.File old : former) {
-                try {
-                    old.close();
-                } catch (IOException e) {
-                    // Nothing in that file is needed any more.
-                }
-            }
-            former = null;
-        }
+    /** Called after its log has moved to another disk (D9). */
+    void moved() {
+        file.moved();
     }
 
     /** Releases the log's own reference. */
     void leaveLog() throws IOException {
-        inLog = false;
+        file.loseName();
         release();
     }
 
     void release() throws IOException {
-        int left = references.decrementAndGet();
-        if (left <= 1 && former != null) {
-            closeFormer();
-        }
-        if (left == 0) {
-            synchronized (this) {
-                if (file != null) {
-                    file.close();
-                    file = null;
-                }
-            }
+        if (references.decrementAndGet() == 0) {
+            file.close();
             if (afterLast != null) {
                 afterLast.run();
             }

@@ -239,7 +239,7 @@ final class SegmentList {
                 disk.delete(renamed);
             }
             // For readers that have a reference and have not opened the file yet.
-            segment.file();
+            segment.keepOpen();
             disk.rename(segment.path(), renamed);
             expired.remove().releaseThen(() -> deleteLater(renamed, beside));
         }

@@ -65,7 +65,7 @@ public final class SegmentSwap {
         storeSettlement();
         for (Segment original : replacement.originals) {
             // G1.51: soon the name leads to no file, or to the new one.
-            original.file();
+            original.keepOpen();
             original.replaced = true;
             index.deleteSegment(id, original.base());
         }

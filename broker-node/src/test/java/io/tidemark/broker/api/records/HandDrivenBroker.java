@@ -18,6 +18,7 @@ import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.directory.LogStore;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.disk.RocksDbIndex;
+import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
@@ -95,7 +96,7 @@ abstract class HandDrivenBroker {
     }
 
     void start(int loops, LogSettings settings) throws IOException {
-        RealDisk disk = new RealDisk(tookMs -> nowMs += writeMs, tookMs -> {});
+        RealDisk disk = new RealDisk(tookMs -> nowMs += writeMs, tookMs -> {}, OpenFiles.UNLIMITED);
         Path data = Files.createDirectory(
                 root.resolve("data-" + loops + settings.disk().synced()));
         index = RocksDbIndex.open(disk, data.resolve("index"));

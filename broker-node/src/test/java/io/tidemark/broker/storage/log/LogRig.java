@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.disk.RocksDbIndex;
+import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import java.io.IOException;
@@ -18,7 +19,10 @@ import java.util.concurrent.Executor;
 public final class LogRig implements AutoCloseable {
     public static final PartitionId ID = new PartitionId(new TopicId(7, 9), 3);
 
-    final CountingDisk disk = new CountingDisk(new RealDisk());
+    /** Has no threads, so files are closed only when another one is opened, or by the test. */
+    final OpenFiles openFiles = new OpenFiles(closer -> {});
+
+    final CountingDisk disk = new CountingDisk(new RealDisk(openFiles));
     final Path root;
     final Path directory;
     final Path indexDirectory;

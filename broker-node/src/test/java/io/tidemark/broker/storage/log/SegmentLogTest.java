@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.ProducerVerdict;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -244,11 +243,10 @@ class SegmentLogTest {
 
         assertThat(slice.slice().release()).isFalse();
         assertThat(Batches.describe(LogRig.bytes(slice))).containsExactly("0-3@0");
-        ByteArrayOutputStream sent = new ByteArrayOutputStream();
-        assertThat(slice.slice().transferTo(3, Channels.newChannel(sent)))
-                .isEqualTo(slice.slice().length() - 3);
+        FileChannel channel = slice.slice().channel().orElseThrow();
+        assertThat(channel.size()).isEqualTo(slice.slice().length());
         assertThat(slice.slice().release()).isTrue();
-        assertThat(slice.slice().channel().orElseThrow().isOpen()).isFalse();
+        assertThat(channel.isOpen()).isFalse();
         assertThatThrownBy(() -> slice.slice().release()).isInstanceOf(Check.Violation.class);
     }
 
