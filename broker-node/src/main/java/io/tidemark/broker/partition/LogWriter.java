@@ -222,7 +222,9 @@ final class LogWriter {
                 && partition.replica().state() != null) {
             partition
                     .loop()
-                    .log(partition.name(), "is compacted from now on, which also removes all records without a key");
+                    .log(
+                            partition.name(),
+                            () -> "is compacted from now on, which also removes all records without a key");
         }
         partition.settings(newer);
         long end = partition.log().logEndOffset();

@@ -7,6 +7,7 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** What a partition needs from the loop that drives it. Called on the partition loop only, except {@link #post}. */
 public interface LoopServices {
@@ -45,7 +46,10 @@ public interface LoopServices {
      * Logs an event that can affect many partitions at the same time. If there are too many such lines, the rest are
      * logged at debug level.
      */
-    void log(LogName partition, String text);
+    void log(LogName partition, Supplier<String> text);
+
+    /** Counts a new leader epoch. False if this turn has had so many that it should be stored only with its first batch. */
+    boolean storesEpochAtOnce();
 
     PartitionPorts ports();
 

@@ -154,7 +154,7 @@ final class PartitionEnd {
             public void end() {
                 SegmentLog log = partition.log();
                 work.pause(() -> partition.directory().logs().remove(partition.claim(), log, removal), () -> {
-                    loop.log(partition.name(), removal.inWords());
+                    loop.log(partition.name(), removal::inWords);
                     work.stop();
                     whenGone.complete(true);
                     return null;

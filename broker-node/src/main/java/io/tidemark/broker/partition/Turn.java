@@ -11,6 +11,7 @@ import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogStartStore;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.model.EpochHistory;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -162,7 +163,10 @@ public final class Turn implements WorkOrder.Owner {
 
     /** Returns the event that the effect leads to, or null. */
     private ReplicaEvent carryOut(Effect effect) {
-        if (effect instanceof Effect.Stage stage) {
+        if (stages(effect) && partition.log().hasUnstoredEpoch()) {
+            partition.wantAgain(effect);
+            storeEpochs(partition.log().epochs());
+        } else if (effect instanceof Effect.Stage stage) {
             return stage(stage);
         } else if (effect instanceof Effect.StageFetched range) {
             return stage(range);
@@ -245,11 +249,22 @@ public final class Turn implements WorkOrder.Owner {
         if (say.always()) {
             OpenPartition.LOG.info("[{}] {}", partition.name(), say.text());
         } else {
-            loop.log(partition.name(), say.text());
+            loop.log(partition.name(), say::text);
         }
     }
 
     // ---- the log ----
+
+    private static boolean stages(Effect effect) {
+        return effect instanceof Effect.Stage
+                || effect instanceof Effect.StageFetched
+                || effect instanceof Effect.StageRest;
+    }
+
+    private void storeEpochs(EpochHistory epochs) {
+        SegmentLog log = partition.log();
+        work.pauseBesideFlush(() -> log.persistEpochs(epochs), () -> null);
+    }
 
     private ReplicaEvent stage(Effect.Stage stage) {
         Append append = writes.waiting(stage.token());
@@ -325,7 +340,11 @@ public final class Turn implements WorkOrder.Owner {
         writer.syncIfDue();
         SegmentLog log = partition.log();
         if (effect instanceof Effect.PersistEpochs persist) {
-            work.pauseBesideFlush(() -> log.persistEpochs(persist.epochs()), () -> null);
+            if (loop.storesEpochAtOnce()) {
+                storeEpochs(persist.epochs());
+            } else {
+                log.announceEpochs(persist.epochs());
+            }
         } else if (effect instanceof Effect.StoreCompleteFrom complete) {
             work.pause(() -> log.cleaned().completeFrom(log.logEndOffset(), complete.offset()), () -> null);
         } else if (effect instanceof Effect.StoreSettlement store) {

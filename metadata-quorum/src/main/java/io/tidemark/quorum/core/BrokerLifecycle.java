@@ -1,6 +1,5 @@
 package io.tidemark.quorum.core;
 
-import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
@@ -67,9 +66,8 @@ final class BrokerLifecycle {
                 fences.add(new BrokerFenced(broker.id(), broker.epoch()));
             }
         }
-        List<PartitionChanged> changes =
-                PartitionMoves.leave(image, outOfService, gone, PartitionMoves.heldBy(image, gone), most);
-        List<PartitionChanged> part = most.first(changes);
+        List<PartitionChanged> changes = PartitionMoves.leave(image, outOfService, gone, most);
+        List<PartitionChanged> part = firstInOrder(changes, most);
         boolean whole = part.size() == changes.size();
         List<MetadataRecord> records = new ArrayList<>(whole ? part : fences);
         records.addAll(whole ? fences : part);
@@ -77,6 +75,12 @@ final class BrokerLifecycle {
                 ? Causes.broker("FenceBrokers", command.brokers().get(0), command.reason())
                 : Causes.controller("FenceBrokers", command.reason());
         return Decision.of(records, new QuorumReply.Done(), cause);
+    }
+
+    private static List<PartitionChanged> firstInOrder(List<PartitionChanged> changes, EntryBound most) {
+        return most.first(changes).stream()
+                .sorted(Comparator.comparing(PartitionChanged::id))
+                .toList();
     }
 
     static Decision unfence(ClusterImage image, BrokerRef ref, OutOfService outOfService) {
@@ -129,15 +133,7 @@ final class BrokerLifecycle {
                 records.add(new BrokerShuttingDown(broker.id(), broker.epoch()));
             }
             Set<Integer> leaving = Set.of(broker.id());
-            List<PartitionId> ledFirst = new ArrayList<>();
-            List<PartitionId> followed = new ArrayList<>();
-            for (PartitionId id : PartitionMoves.heldBy(image, leaving)) {
-                (image.partition(id).leader() == broker.id() ? ledFirst : followed).add(id);
-            }
-            ledFirst.addAll(followed);
-            most.first(PartitionMoves.leave(image, outOfService, leaving, ledFirst, most)).stream()
-                    .sorted(Comparator.comparing(PartitionChanged::id))
-                    .forEach(records::add);
+            records.addAll(firstInOrder(PartitionMoves.leave(image, outOfService, leaving, most), most));
         }
         return Decision.of(records, new QuorumReply.Done(), cause);
     }

@@ -30,17 +30,19 @@ final class PartitionMoves {
     private PartitionMoves() {}
 
     /**
-     * Removes all these brokers from the ISRs of those partitions in one step. None of them may lead a partition that it
-     * leaves (R7.20, B4).
+     * Removes all these brokers from their ISRs in one step. None of them may lead a partition that it
+     * leaves (R7.20, B4). The partitions that they lead come first, because nobody can even read those.
      */
     static List<PartitionChanged> leave(
-            ClusterImage image,
-            OutOfService outOfService,
-            Set<Integer> brokers,
-            List<PartitionId> held,
-            EntryBound most) {
+            ClusterImage image, OutOfService outOfService, Set<Integer> brokers, EntryBound most) {
         Modes modes = new Modes(image);
-        return changes(held, most, id -> {
+        List<PartitionId> ledFirst = new ArrayList<>();
+        List<PartitionId> followed = new ArrayList<>();
+        for (PartitionId id : heldBy(image, brokers)) {
+            (brokers.contains(image.partition(id).leader()) ? ledFirst : followed).add(id);
+        }
+        ledFirst.addAll(followed);
+        return changes(ledFirst, most, id -> {
             PartitionState state = image.partition(id);
             if (Collections.disjoint(state.isr(), brokers)) {
                 return Optional.empty();

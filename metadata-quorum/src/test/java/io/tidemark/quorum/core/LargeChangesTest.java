@@ -320,4 +320,13 @@ class LargeChangesTest {
         assertThat(c.image.topic("many").partitions())
                 .noneMatch(state -> state.elr().contains(1));
     }
+
+    @Test
+    void firstEntryOfAFenceElectsLeaders() {
+        List<List<Integer>> replicas = new ArrayList<>(Collections.nCopies(2 * MOST, List.of(1, 2, 3)));
+        replicas.add(List.of(2, 3, 1));
+        c.createTopic("mixed", replicas, Map.of());
+        run(new FenceBrokers(List.of(c.ref(2)), ""));
+        assertThat(c.image.topic("mixed").partition(2 * MOST).leader()).isEqualTo(3);
+    }
 }

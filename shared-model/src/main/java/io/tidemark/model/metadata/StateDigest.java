@@ -4,6 +4,8 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
@@ -13,6 +15,9 @@ import java.util.UUID;
  * matter.
  */
 final class StateDigest {
+    /** The size of the single numbers and flags of a partition. */
+    private static final int PARTITION_BYTES = 3 * Long.BYTES + 7 * Integer.BYTES + 2;
+
     private StateDigest() {}
 
     static long of(BrokerState broker) {
@@ -42,25 +47,39 @@ final class StateDigest {
     }
 
     static long of(PartitionState partition) {
-        Hasher hasher = start('P')
+        List<List<Integer>> lists = List.of(
+                partition.replicas(),
+                partition.isr(),
+                partition.elr(),
+                partition.lastKnownElr(),
+                partition.adding(),
+                partition.removing());
+        int ints = lists.size();
+        for (List<Integer> ids : lists) {
+            ints += ids.size();
+        }
+        // A failover digests every partition twice, and the hasher takes one array much faster than many numbers.
+        ByteBuffer bytes = ByteBuffer.allocate(PARTITION_BYTES + ints * Integer.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(partition.id().topicId().high())
                 .putLong(partition.id().topicId().low())
                 .putInt(partition.id().partition())
                 .putInt(partition.leader())
                 .putInt(partition.leaderEpoch())
                 .putInt(partition.partitionEpoch())
-                .putBoolean(partition.recovering())
+                .put((byte) (partition.recovering() ? 1 : 0))
                 .putInt(partition.minIsr())
                 .putInt(partition.floor().kind().ordinal())
                 .putLong(partition.floor().offset())
                 .putInt(partition.floor().epoch())
-                .putBoolean(partition.floor().exact());
-        put(hasher, partition.replicas());
-        put(hasher, partition.isr());
-        put(hasher, partition.elr());
-        put(hasher, partition.lastKnownElr());
-        put(hasher, partition.adding());
-        put(hasher, partition.removing());
+                .put((byte) (partition.floor().exact() ? 1 : 0));
+        for (List<Integer> ids : lists) {
+            bytes.putInt(ids.size());
+            for (int i = 0; i < ids.size(); i++) {
+                bytes.putInt(ids.get(i));
+            }
+        }
+        Hasher hasher = start('P').putBytes(bytes.flip());
         partition.unproven().forEach(report -> put(hasher, report));
         if (partition.placing().pinned() || partition.placing().moving()) {
             hasher.putBoolean(partition.placing().pinned())
@@ -213,10 +232,5 @@ final class StateDigest {
 
     private static void put(Hasher hasher, String text) {
         hasher.putInt(text.length()).putString(text, StandardCharsets.UTF_8);
-    }
-
-    private static void put(Hasher hasher, List<Integer> ids) {
-        hasher.putInt(ids.size());
-        ids.forEach(hasher::putInt);
     }
 }

@@ -199,7 +199,7 @@ public final class CoordinatorHost implements MarkListener {
                     .next(partition.id().partition(), partitions)
                     .thenAccept(id -> loop.post(() -> tell(new CoordinatorEvent.ProducerIdGranted(id))));
         } else if (effect instanceof CoordinatorEffect.Say say) {
-            loop.log(partition.name(), say.text());
+            loop.log(partition.name(), say::text);
         }
     }
 

@@ -103,7 +103,7 @@ final class CoordinatorLoad implements StateReader.Load {
         }
         if (ids > 0) {
             long tookMs = loop.now().ms() - startedMs;
-            loop.log(host.name(), "loaded " + ids + " transactional ids in " + tookMs + " ms");
+            loop.log(host.name(), () -> "loaded " + ids + " transactional ids in " + tookMs + " ms");
         }
         failure = null;
         then.accept(coordinator);

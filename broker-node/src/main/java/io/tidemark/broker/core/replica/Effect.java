@@ -5,6 +5,7 @@ import io.tidemark.model.OffsetRange;
 import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
+import java.util.List;
 
 /**
  * An action that a replica requests; effects are carried out in order. After an effect that {@link #waits}, the
@@ -149,5 +150,10 @@ public sealed interface Effect {
      *
      * @param always false for a line that many partitions can cause at the same time: a summary may then replace it
      */
-    record Say(String text, boolean always) implements Effect {}
+    record Say(String format, List<Object> arguments, boolean always) implements Effect {
+        /** Formats the line only now, because most lines of a large failover are never written. */
+        public String text() {
+            return String.format(format, arguments.toArray());
+        }
+    }
 }

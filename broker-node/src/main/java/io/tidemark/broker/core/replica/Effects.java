@@ -1,6 +1,7 @@
 package io.tidemark.broker.core.replica;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** The effects of one event or fetch, in order. */
@@ -16,11 +17,11 @@ public final class Effects {
     }
 
     void say(String format, Object... arguments) {
-        add(new Effect.Say(String.format(format, arguments), false));
+        add(new Effect.Say(format, Arrays.asList(arguments), false));
     }
 
     void sayAlways(String format, Object... arguments) {
-        add(new Effect.Say(String.format(format, arguments), true));
+        add(new Effect.Say(format, Arrays.asList(arguments), true));
     }
 
     public List<Effect> list() {

@@ -3,6 +3,7 @@ package io.tidemark.broker.partition.loop;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.MonoTime;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +20,7 @@ final class PartitionLines {
     private long secondEndsMs = Long.MIN_VALUE;
     private int written;
 
-    void write(MonoTime now, LogName partition, String text) {
+    void write(MonoTime now, LogName partition, Supplier<String> text) {
         boolean quiet = summarised;
         if (quiet || now.ms() >= secondEndsMs) {
             summarised = false;
@@ -28,9 +29,9 @@ final class PartitionLines {
         }
         if (written < PER_SECOND) {
             written++;
-            LOG.info("[{}] {}", partition, text);
-        } else {
-            LOG.debug("[{}] {}", partition, text);
+            LOG.info("[{}] {}", partition, text.get());
+        } else if (LOG.isDebugEnabled()) {
+            LOG.debug("[{}] {}", partition, text.get());
         }
     }
 

@@ -32,6 +32,7 @@ import java.util.Timer;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,9 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionLoop.class);
     /** The most posted tasks to run in one turn, so that timers and writes are not delayed for too long. */
     private static final int POSTED_PER_TURN = 10_000;
+    /** In a larger failover, busy partitions would wait behind the syncs of thousands of idle ones (R2.41). */
+    private static final int EPOCHS_PER_TURN = 64;
+
     /** Cancelled timers that may stay in the queue before they are removed together. */
     private static final int MAX_CANCELLED = 1_000;
 
@@ -135,6 +139,8 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private volatile Thread thread;
     private long nextToken;
     private long roster;
+    /** The leader epochs that have begun in this turn. */
+    private int newEpochs;
     /** Number of cancelled timers in the queue. */
     private int cancelled;
 
@@ -299,8 +305,13 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     }
 
     @Override
-    public void log(LogName partition, String text) {
+    public void log(LogName partition, Supplier<String> text) {
         lines.write(now, partition, text);
+    }
+
+    @Override
+    public boolean storesEpochAtOnce() {
+        return newEpochs++ < EPOCHS_PER_TURN;
     }
 
     PartitionLines lines() {
@@ -480,6 +491,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     public void runOnce(MonoTime time) {
         thread = Thread.currentThread();
         now = time;
+        newEpochs = 0;
         runPosted();
         runTimers();
         do {

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 
 /**
  * One segment file of a log, named after its base offset. Its {@link ReopeningFile} is closed for good when the log
@@ -16,6 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Segment {
     public static final String SUFFIX = ".log";
+
+    private static final Pattern NAME = Pattern.compile("\\d{20}\\.log");
 
     private final Disk disk;
     private final Path path;
@@ -72,7 +75,7 @@ public final class Segment {
 
     /** The base offset in the name of a segment file; -1 if the name is another one. */
     public static long baseOf(String fileName) {
-        return fileName.matches("\\d{20}\\.log") ? Long.parseLong(fileName.substring(0, 20)) : -1;
+        return NAME.matcher(fileName).matches() ? Long.parseLong(fileName.substring(0, 20)) : -1;
     }
 
     /** Returns a copy for the same file with its own index, for scans that must not change this segment. */

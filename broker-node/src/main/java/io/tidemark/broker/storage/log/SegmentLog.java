@@ -125,7 +125,7 @@ public final class SegmentLog {
         return flushes.recoveryPoint();
     }
 
-    /** The start offset of each leader epoch. The file has the same, except after the log start offset was raised. */
+    /** The start offset of each leader epoch. {@link StoredEpochs} says when the file differs. */
     public EpochHistory epochs() {
         return epochs.history();
     }
@@ -173,6 +173,7 @@ public final class SegmentLog {
      */
     public void stage(ByteBuffer batches, int epoch) {
         Check.that(!broken, "a log whose write failed takes no more batches");
+        Check.that(!hasUnstoredEpoch(), "an epoch is stored before its first batch (R5.24)");
         int latest = epochs.history().latestEpoch();
         Check.that(epoch == latest, "staged epoch is the latest epoch", epoch, latest);
         tail.stage(
@@ -376,13 +377,28 @@ public final class SegmentLog {
     }
 
     /**
+     * Takes the history with a new epoch, and leaves {@link #persistEpochs} for the time of its first batch. A crash before
+     * that loses nothing, because recovery drops an epoch without batches anyway.
+     */
+    public void announceEpochs(EpochHistory changed) {
+        epochs.announce(changed);
+    }
+
+    /** True if {@link #persistEpochs} must come before the next batch. */
+    public boolean hasUnstoredEpoch() {
+        return epochs.hasAnnounced();
+    }
+
+    /**
      * Blocking: syncs the log and stores its index, so that the next start need not scan it. The log cannot be used any
      * more.
      */
     public void close() throws IOException {
         checkNothingStaged();
         Check.that(!flushes.underWay(), "a log is not closed during a flush");
-        persistEpochs(epochs.history());
+        if (epochs.hasDropped()) {
+            persistEpochs(epochs.history());
+        }
         if (flushes.recoveryPoint() < tail.end()) {
             for (Segment segment : segments.from(flushes.recoveryPoint())) {
                 segment.sync();

@@ -5,12 +5,14 @@ import java.io.IOException;
 
 /**
  * Keeps the start offset of each leader epoch of a log, in memory and in the checkpoint file. The file differs only
- * from a raise of the log start offset until it is written the next time.
+ * from a raise of the log start offset, or an announced epoch, until it is written the next time.
  */
 final class StoredEpochs {
     private final EpochCheckpoint checkpoint;
     private EpochHistory history;
     private boolean dirty;
+    /** True if the file lacks the latest epoch, which has no batch yet. */
+    private boolean announced;
 
     /** @param history the content of the checkpoint */
     StoredEpochs(EpochCheckpoint checkpoint, EpochHistory history) {
@@ -27,7 +29,7 @@ final class StoredEpochs {
      * make it durable.
      */
     boolean writeAhead(EpochHistory changed) throws IOException {
-        if (!dirty && changed.equals(history)) {
+        if (!dirty && !announced && changed.equals(history)) {
             return false;
         }
         checkpoint.writeAhead(changed);
@@ -37,7 +39,7 @@ final class StoredEpochs {
 
     /** Stores the history of a log that was cut (R6.22). Durable on return. */
     void cut(EpochHistory shorter) throws IOException {
-        if (dirty || !shorter.equals(history)) {
+        if (dirty || announced || !shorter.equals(history)) {
             checkpoint.write(shorter);
             wrote(shorter);
         }
@@ -46,6 +48,7 @@ final class StoredEpochs {
     private void wrote(EpochHistory written) {
         history = written;
         dirty = false;
+        announced = false;
     }
 
     /** Drops the epochs that end at or below {@code offset}. The file is written later. */
@@ -53,5 +56,20 @@ final class StoredEpochs {
         EpochHistory shorter = history.truncateFromStart(offset);
         dirty |= !shorter.equals(history);
         history = shorter;
+    }
+
+    /** See {@link SegmentLog#announceEpochs}. */
+    void announce(EpochHistory changed) {
+        announced |= !changed.equals(history);
+        history = changed;
+    }
+
+    boolean hasAnnounced() {
+        return announced;
+    }
+
+    /** True if the file has epochs below the log start offset. */
+    boolean hasDropped() {
+        return dirty;
     }
 }
