@@ -28,6 +28,9 @@ final class MetricBeans implements AutoCloseable {
      */
     private static final long FRESH_MS = 500;
 
+    /** Beyond this many, the MBeans of single partitions wait for a possible reader: they double the heap of a partition. */
+    static final int MOST_UNWATCHED = 20_000;
+
     private static final long NO_VERSION = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(MetricBeans.class);
@@ -56,7 +59,7 @@ final class MetricBeans implements AutoCloseable {
         @Override
         public boolean wantsPartitions(long present) {
             version = present;
-            return partitions && complete();
+            return partitions && !dormant && complete();
         }
 
         @Override
@@ -89,6 +92,10 @@ final class MetricBeans implements AutoCloseable {
     private Reading last = new Reading(NO_VERSION, false);
     private long readAtNs;
     private boolean closed;
+    /** True once an MBean was read, or a tool has had access. */
+    private boolean watched;
+    /** True while {@link #partitionBeans} is not kept up to date; see {@link #MOST_UNWATCHED}. */
+    private boolean dormant;
 
     /** @param partitions true if the metrics of single partitions are registered too */
     MetricBeans(MBeanServer server, Metrics metrics, boolean partitions) {
@@ -101,6 +108,9 @@ final class MetricBeans implements AutoCloseable {
     synchronized void tick() {
         if (closed) {
             return;
+        }
+        if (dormant && JmxAccess.exists()) {
+            watch();
         }
         read(partitionsVersion, false);
         partitionsVersion = last.version;
@@ -117,7 +127,7 @@ final class MetricBeans implements AutoCloseable {
             }
         }
         unregisterGone(beans);
-        if (last.complete()) {
+        if (last.complete() && !dormant) {
             unregisterGone(partitionBeans);
         }
     }
@@ -175,7 +185,19 @@ final class MetricBeans implements AutoCloseable {
         readAtNs = System.nanoTime();
     }
 
+    private void watch() {
+        if (dormant) {
+            partitionsVersion = NO_VERSION;
+        }
+        watched = true;
+        dormant = false;
+    }
+
     private void register(Metric metric) {
+        if (!watched && partitionBeans.size() >= MOST_UNWATCHED && ofPartition(metric.name())) {
+            dormant = true;
+            return;
+        }
         MetricBean bean = new MetricBean(metric, () -> current(metric));
         ObjectName name = metric.name().objectName();
         if (register(name, bean)) {
@@ -209,6 +231,7 @@ final class MetricBeans implements AutoCloseable {
     }
 
     private synchronized Metric current(Metric first) {
+        watch();
         boolean single = ofPartition(first.name());
         boolean old = System.nanoTime() - readAtNs > TimeUnit.MILLISECONDS.toNanos(FRESH_MS);
         if (!closed && (old || !last.gaugeValues || (single && !last.complete()))) {

@@ -212,4 +212,26 @@ class MetricsTest {
             assertThat(server.getAttribute(time.objectName(), "99thPercentile")).isEqualTo(8.0);
         }
     }
+
+    @Test
+    void veryManyPartitionsGetTheirMBeansOnceAnyIsRead() throws Exception {
+        int count = MetricBeans.MOST_UNWATCHED + 1;
+        Metrics metrics = new Metrics();
+        metrics.add(sink -> {
+            sink.gauge(LAG, 0);
+            if (sink.wantsPartitions(0)) {
+                for (int partition = 0; partition < count; partition++) {
+                    sink.gauge(MetricName.of("g", "t", "n").with("partition", partition), 0);
+                }
+            }
+        });
+        MBeanServer server = MBeanServerFactory.newMBeanServer();
+        try (MetricBeans beans = new MetricBeans(server, metrics, true)) {
+            beans.tick();
+            assertThat(beans.names()).hasSize(1 + MetricBeans.MOST_UNWATCHED);
+            server.getAttribute(LAG.objectName(), "Value");
+            beans.tick();
+            assertThat(beans.names()).hasSize(1 + count);
+        }
+    }
 }

@@ -150,7 +150,8 @@ public final class BenchMain implements Callable<Integer> {
             case "large" ->
                 new LargeCluster(bootstrap, servers, 9).idle(seconds, figures, Figure.LARGE_CPU, Figure.LARGE_MEMORY);
             case "huge" ->
-                new LargeCluster(bootstrap, servers, 30).idle(seconds, figures, Figure.HUGE_CPU, Figure.HUGE_MEMORY);
+                new LargeCluster(bootstrap, servers, 30)
+                        .idle(seconds / 2, figures, Figure.HUGE_CPU, Figure.HUGE_MEMORY);
             case "huge-kill" -> new LargeCluster(bootstrap, servers, 30).failOver(figures);
             case "large-stop" -> new LargeCluster(bootstrap, servers, 9).stop(figures);
             case "connections" ->

@@ -23,7 +23,8 @@ public record LogName(String topic, int partition) implements Comparable<LogName
 
     @Override
     public int hashCode() {
-        return 31 * topic.hashCode() + partition;
+        // With a small factor, the partitions of topics such as a-1 and a-2 would collide.
+        return 1_000_003 * topic.hashCode() + partition;
     }
 
     @Override

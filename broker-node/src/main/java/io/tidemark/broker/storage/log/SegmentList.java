@@ -66,12 +66,12 @@ final class SegmentList {
             }
         }
         SegmentSwap.recover(disk, directory, names);
-        return load(disk, directory);
+        return load(disk, directory, names.stream().anyMatch(SegmentSwap::isDecided) ? disk.list(directory) : names);
     }
 
-    private static SegmentList load(Disk disk, Path directory) throws IOException {
+    private static SegmentList load(Disk disk, Path directory, List<String> names) throws IOException {
         SegmentList segments = new SegmentList(disk, directory);
-        for (String name : disk.list(directory)) {
+        for (String name : names) {
             long base = Segment.baseOf(name);
             if (base >= 0) {
                 int size = Math.toIntExact(disk.size(directory.resolve(name)));
@@ -189,9 +189,9 @@ final class SegmentList {
     void deleteFrom(long base) throws IOException {
         while (!byBase.isEmpty() && byBase.lastKey() >= base) {
             Segment segment = active();
-            disk.delete(segment.path());
             byBase.remove(segment.base());
             segment.leaveLog();
+            disk.delete(segment.path());
         }
         // The segment that is the last one now gets a memory index again.
         indexedFrom = byBase.isEmpty() ? 0 : Math.min(indexedFrom, byBase.lastKey());
