@@ -11,7 +11,6 @@ import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.ClientSettings;
 import io.tidemark.node.OwnAdmin;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +31,12 @@ record Tending(DrillCluster cluster, Admins admins) {
     static final String BALLAST = "drill.ballast";
     private static final int BALLAST_PARTITIONS = 30;
     private static final int RECORD_BYTES = 10_000;
+
+    /** Faster writes could make a follower leave an ISR, which no step would explain. */
+    private static final double RECORDS_PER_SECOND = 2_000;
+
+    /** These come at a quarter of the rate, while cold brokers create the logs. The others wait for their acks. */
+    private static final int FIRST_RECORDS = 1_500;
 
     /** Takes the brokers that join later out of the new cluster. Returns the addresses of the others. */
     String prepare(List<Step> steps) {
@@ -58,21 +63,18 @@ record Tending(DrillCluster cluster, Admins admins) {
         admins.ask(admin -> admin.createTopics(
                         List.of(new NewTopic(BALLAST, Optional.of(BALLAST_PARTITIONS), Optional.empty())))
                 .all());
-        Map<String, Object> settings = ClientSettings.withLogin(Map.of(
-                "bootstrap.servers",
-                cluster.bootstrap(),
-                "batch.size",
-                10 * RECORD_BYTES,
-                "buffer.memory",
-                200 * RECORD_BYTES));
-        // Faster writes could make a follower leave an ISR, which no step would explain. The rate begins low for
-        // cold brokers, and the small buffer keeps a stall from ending in a burst.
-        RateLimiter pace = RateLimiter.create(20_000_000 / (double) RECORD_BYTES, Duration.ofSeconds(3));
+        Map<String, Object> settings = ClientSettings.withLogin(
+                Map.of("bootstrap.servers", cluster.bootstrap(), "batch.size", 10 * RECORD_BYTES));
+        RateLimiter pace = RateLimiter.create(RECORDS_PER_SECOND / 4);
         AtomicReference<Exception> failed = new AtomicReference<>();
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             byte[] value = new byte[RECORD_BYTES];
             for (long n = 0; n < megabytes * 1_000_000 / RECORD_BYTES; n++) {
+                if (n == FIRST_RECORDS) {
+                    producer.flush();
+                    pace.setRate(RECORDS_PER_SECOND);
+                }
                 pace.acquire();
                 producer.send(
                         new ProducerRecord<>(BALLAST, (int) (n / 10 % BALLAST_PARTITIONS), null, value),
