@@ -25,9 +25,19 @@ class NamedCommandsTest {
     private static final String HEADER_OF_CHARTS = "tidemark charts ";
     /** Only the sources that contain this are parsed, which saves time. */
     private static final Pattern MAY_NAME_A_COMMAND = Pattern.compile("tidemark[ \"]|Command\\.of|\\.sh\\b");
-    /** Options of scripts/dist.sh and of Kafka's tools that pages name without their command. */
+    /** Options of scripts/dist.sh, of Helm and of Kafka's tools that pages name without their command. */
     private static final List<String> OF_OTHER_PROGRAMS = List.of(
-            "--deb", "--jdk", "--junit", "--runtime", "--bootstrap-controller", "--describe", "--offsets-decoder");
+            "--base",
+            "--chart",
+            "--deb",
+            "--image",
+            "--no-hooks",
+            "--jdk",
+            "--junit",
+            "--runtime",
+            "--bootstrap-controller",
+            "--describe",
+            "--offsets-decoder");
 
     private static List<Path> pagesForUsers() {
         return Stream.concat(UserPagesTest.pages().stream(), Stream.of("CHANGELOG.md"))
