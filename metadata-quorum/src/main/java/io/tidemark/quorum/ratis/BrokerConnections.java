@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class BrokerConnections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerConnections.class);
 
-    /** Upper bound of a wait, so that changes of leadership and new brokers are noticed; milliseconds. */
+    /** The active controller's longest wait, so that changes of leadership and new brokers are noticed. */
     private static final long MAX_WAIT_MS = LeaderDuties.TICK_MS;
 
     /** Time from a failed attempt to replace a connection to the next one, milliseconds. */
@@ -83,7 +83,7 @@ final class BrokerConnections implements AutoCloseable {
             long waitMs = MAX_WAIT_MS;
             while (!closed) {
                 selector.select(waitMs);
-                waitMs = Math.max(1, Math.min(MAX_WAIT_MS, turn()));
+                waitMs = Math.max(1, turn());
             }
             closeAll();
         } catch (IOException e) {
@@ -104,10 +104,10 @@ final class BrokerConnections implements AutoCloseable {
             giveUpLateAttempts();
             if (!info.isAlive() || !info.isLeader() || !info.isLeaderReady()) {
                 closeAll();
-                return MAX_WAIT_MS;
+                return LeaderDuties.FOLLOWER_TICK_MS;
             }
             openSuccessors();
-            return obey(info.getCurrentTerm());
+            return Math.min(MAX_WAIT_MS, obey(info.getCurrentTerm()));
         } catch (RuntimeException e) {
             LOG.error("checking the connections to the brokers failed, retrying", e);
             return MAX_WAIT_MS;
@@ -274,6 +274,11 @@ final class BrokerConnections implements AutoCloseable {
         if (line != ProcessWatch.Line.OPEN) {
             selector.wakeup();
         }
+    }
+
+    /** Starts a turn at once. May be called on any thread. */
+    void wake() {
+        selector.wakeup();
     }
 
     /** Returns a line for each broker with which TLS fails. May be called on any thread. */

@@ -1,7 +1,7 @@
 package io.tidemark.quorum.ratis;
 
-import io.tidemark.model.codec.HeartbeatFrame;
 import io.tidemark.model.codec.QueryCodec;
+import io.tidemark.model.codec.QueryFrame;
 import io.tidemark.model.metadata.QuorumQuery;
 import org.apache.ratis.proto.RaftProtos.ClientMessageEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
@@ -66,32 +66,20 @@ final class DirectHeartbeats implements ServerInterceptor {
         };
     }
 
-    /** Returns null for any other request, and for a damaged one. */
-    static QuorumQuery.Heartbeat heartbeatIn(RaftClientRequestProto request) {
+    /** Returns null if the request is left to Ratis. */
+    private RaftClientReplyProto answer(RaftClientRequestProto request) {
+        RaftRpcRequestProto header = request.getRpcRequest();
         ByteString query = request.getMessage().getContent();
         if (!request.getRead().getPreferNonLinearizable()
                 || request.getRead().getDummy()
-                || query.size() > HeartbeatFrame.MOST_BYTES) {
+                || query.size() > QueryFrame.MOST_BYTES
+                || !leads(header.getRaftGroupId().getId())) {
             return null;
         }
         try {
             return QueryCodec.decodeQuery(query.toByteArray()) instanceof QuorumQuery.Heartbeat heartbeat
-                    ? heartbeat
+                    ? reply(header, QueryCodec.encode(answers.heartbeat(heartbeat)))
                     : null;
-        } catch (RuntimeException e) {
-            return null;
-        }
-    }
-
-    /** Returns null if the request is left to Ratis. */
-    private RaftClientReplyProto answer(RaftClientRequestProto request) {
-        RaftRpcRequestProto header = request.getRpcRequest();
-        QuorumQuery.Heartbeat heartbeat = heartbeatIn(request);
-        if (heartbeat == null || !leads(header.getRaftGroupId().getId())) {
-            return null;
-        }
-        try {
-            return reply(header, QueryCodec.encode(answers.heartbeat(heartbeat)));
         } catch (RuntimeException e) {
             // The state machine meets the same failure, and answers with it.
             return null;

@@ -16,9 +16,9 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
  */
 final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final InternalProtocolNegotiator.ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
-    private final FramedHeartbeats frames;
+    private final FramedQueries frames;
 
-    FirstBytes(FramedHeartbeats frames) {
+    FirstBytes(FramedQueries frames) {
         this.frames = frames;
     }
 

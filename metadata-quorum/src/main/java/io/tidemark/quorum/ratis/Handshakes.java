@@ -34,9 +34,9 @@ final class Handshakes implements InternalProtocolNegotiator.ProtocolNegotiator 
 
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
     private final Complaints complaints = new Complaints();
-    private final FramedHeartbeats frames;
+    private final FramedQueries frames;
 
-    Handshakes(NodeIdentity identity, FramedHeartbeats frames) {
+    Handshakes(NodeIdentity identity, FramedQueries frames) {
         this.frames = frames;
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("handshakes"));

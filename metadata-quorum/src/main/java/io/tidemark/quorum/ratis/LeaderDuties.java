@@ -7,8 +7,9 @@ import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.node.Threads;
 import io.tidemark.quorum.core.BalanceSchedule;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.DivisionInfo;
 import org.slf4j.Logger;
@@ -26,6 +27,12 @@ final class LeaderDuties implements AutoCloseable {
     /** Interval between two ticks, milliseconds. */
     static final long TICK_MS = 100;
 
+    /** The interval on a controller that does not lead. {@link #wake} ends it early. */
+    static final long FOLLOWER_TICK_MS = 500;
+
+    /** One in so many ticks notes the progress of the other controllers. A query for it also does. */
+    private static final int MEMBERS_EVERY = 5;
+
     /** How often a controller that seems to be no member asks the others whether that is so, milliseconds. */
     private static final long LEFT_OUT_QUESTION_MS = 2_000;
 
@@ -38,6 +45,11 @@ final class LeaderDuties implements AutoCloseable {
     private final FirstEntry first;
     private final ScheduledThreadPoolExecutor thread;
     private long lastQuestionMs;
+    private long ticks;
+
+    /** The next regular tick; null before the first {@link #wake}. Used on the duties thread only. */
+    private Future<?> next;
+
     /** The last term in which this controller has put an entry of its own into the log. Used on the duties thread. */
     private long announcedTerm = -1;
     /** True while an extra tick is scheduled, so that there is at most one. Used on the duties thread only. */
@@ -59,9 +71,26 @@ final class LeaderDuties implements AutoCloseable {
         this.noOpIntervalMs = settings.noOpIntervalMs();
         this.lastQuestionMs = clock.mono().ms() - LEFT_OUT_QUESTION_MS;
         this.first = first;
-        this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemon("controller-" + settings.nodeId() + "-duties"));
+        this.thread = new ScheduledThreadPoolExecutor(
+                1,
+                Threads.daemon("controller-" + settings.nodeId() + "-duties"),
+                new ThreadPoolExecutor.DiscardPolicy());
         machine.answers().submitTo(this::submit);
-        thread.scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Starts the regular ticks from now. May be called on any thread. */
+    void wake() {
+        thread.execute(() -> {
+            if (next != null) {
+                next.cancel(false);
+            }
+            regularTick();
+        });
+    }
+
+    private void regularTick() {
+        tick();
+        next = thread.schedule(this::regularTick, info.isLeader() ? TICK_MS : FOLLOWER_TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     private void tick() {
@@ -72,7 +101,9 @@ final class LeaderDuties implements AutoCloseable {
                 // everything.
                 machine.membership().divisionClosed();
             } else if (info.isLeader() && info.isLeaderReady()) {
-                machine.members().look();
+                if (ticks++ % MEMBERS_EVERY == 0 || info.getCurrentTerm() != announcedTerm) {
+                    machine.members().look();
+                }
                 duties(info.getCurrentTerm(), machine.applied().image());
             } else if (machine.membership().leftOut() && clock.mono().ms() - lastQuestionMs >= LEFT_OUT_QUESTION_MS) {
                 lastQuestionMs = clock.mono().ms();
@@ -117,11 +148,7 @@ final class LeaderDuties implements AutoCloseable {
 
     /** May be called on any thread. */
     void submit(QuorumCommand command) {
-        try {
-            thread.execute(() -> commands.submit(command));
-        } catch (RejectedExecutionException e) {
-            LOG.debug("shutting down, not submitted: {}", command);
-        }
+        thread.execute(() -> commands.submit(command));
     }
 
     @Override

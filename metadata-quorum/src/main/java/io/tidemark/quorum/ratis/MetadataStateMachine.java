@@ -78,6 +78,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final QuorumMembers members;
     private final Membership membership;
     private final QueryAnswers answers;
+    private volatile Runnable activated = () -> {};
     /** The last recovery of this quorum from an image; a controller that joins learns it from the others. */
     private volatile QuorumQuery.Recovery recovery = QuorumQuery.Recovery.NONE;
 
@@ -400,6 +401,17 @@ final class MetadataStateMachine extends BaseStateMachine {
             syncs.termBegins();
             counts.newLeader(info().getCurrentTerm());
         }
+    }
+
+    /** Runs the task now, and whenever this controller has become the active one. The task must not block. */
+    void onActive(Runnable task) {
+        activated = task;
+        task.run();
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        activated.run();
     }
 
     @Override

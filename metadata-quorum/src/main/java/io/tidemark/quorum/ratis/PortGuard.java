@@ -81,7 +81,7 @@ final class PortGuard implements ServerInterceptor {
         SyncedNetty.configure(parameters, syncs);
         PortGuard guard = new PortGuard(identity.isPresent());
         CommitBound bound = new CommitBound();
-        FramedHeartbeats frames = new FramedHeartbeats();
+        FramedQueries frames = new FramedQueries();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, services) -> {
             builder.protocolNegotiator(
                     identity.isPresent() ? new Handshakes(identity.get(), frames) : new FirstBytes(frames));

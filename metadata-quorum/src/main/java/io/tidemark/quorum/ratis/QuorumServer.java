@@ -115,6 +115,10 @@ public final class QuorumServer implements AutoCloseable {
         succession = new Succession(division, settings.electionTimeoutMinMs());
         hangups.reportTo(brokers::line, succession::hungUp);
         heartbeats.started(division);
+        machine.onActive(() -> {
+            duties.wake();
+            brokers.wake();
+        });
         if (joining) {
             join.enter();
             QuorumStorage.takesPart(settings.directory());

@@ -1,7 +1,6 @@
 package io.tidemark.broker.controllers.link;
 
-import io.tidemark.model.codec.HeartbeatFrame;
-import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto.TypeCase;
+import io.tidemark.model.codec.QueryFrame;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -16,8 +15,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Flags;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 
 /**
- * Sends the heartbeats of one gRPC connection as {@link HeartbeatFrame}s, if its controller takes them. It makes the
- * offer after the first answer. Used on the thread of the connection's socket only, except {@link #newSocket}.
+ * Sends the heartbeats and polls of one gRPC connection as {@link QueryFrame}s, if its controller takes them. It makes
+ * the offer after the first answer. Used on the thread of the socket only, except {@link #newSocket}.
  */
 final class FrameShortcut {
     private final Transport.Listener listener;
@@ -47,8 +46,9 @@ final class FrameShortcut {
 
     /** Returns false if the caller must send the request as a message. */
     boolean send(RaftClientRequest request) {
-        ByteString content = request.getMessage().getContent();
-        if (!request.is(TypeCase.READ) || content.isEmpty() || content.size() > HeartbeatFrame.MOST_BYTES) {
+        byte[] content =
+                request.isReadOnly() ? request.getMessage().getContent().toByteArray() : null;
+        if (content == null || !QueryFrame.carries(content)) {
             return false;
         }
         if (!accepted || awaited) {
@@ -56,7 +56,7 @@ final class FrameShortcut {
             awaited = true;
             return false;
         }
-        write(new HeartbeatFrame(request.getCallId(), content.toByteArray()));
+        write(new QueryFrame(request.getCallId(), content));
         return true;
     }
 
@@ -81,21 +81,21 @@ final class FrameShortcut {
             @Override
             public void onUnknownFrame(
                     ChannelHandlerContext context, byte type, int stream, Http2Flags flags, ByteBuf payload) {
-                HeartbeatFrame frame = HeartbeatFrame.decode(type, payload.nioBuffer());
+                QueryFrame frame = QueryFrame.decode(type, payload.nioBuffer());
                 if (frame != null) {
                     received(frame);
                 }
             }
         });
-        write(HeartbeatFrame.OFFER);
+        write(QueryFrame.OFFER);
     }
 
     /** A failed write ends the connection, and with it the call. */
-    private void write(HeartbeatFrame frame) {
+    private void write(QueryFrame frame) {
         connection.writeAndFlush(connection.alloc().ioBuffer().writeBytes(frame.encode()));
     }
 
-    private void received(HeartbeatFrame frame) {
+    private void received(QueryFrame frame) {
         if (frame.isOffer()) {
             accepted = true;
         } else {

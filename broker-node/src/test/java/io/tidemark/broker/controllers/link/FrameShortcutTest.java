@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Heartbeats bypass gRPC, and are still refused whenever a message would be (B5). */
+/** Heartbeats and polls bypass gRPC, and are still refused whenever a message would be (B5). */
 @Tag("cluster")
 class FrameShortcutTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -66,14 +66,26 @@ class FrameShortcutTest {
             requests = RaftClientRequest.newBuilder()
                     .setClientId(ClientId.randomId())
                     .setServerId(QuorumCaller.peerId(to))
-                    .setGroupId(RaftGroupId.valueOf(Uuids.quorumGroup(clusterId)))
-                    .setType(RaftClientRequest.readRequestType(true));
+                    .setGroupId(RaftGroupId.valueOf(Uuids.quorumGroup(clusterId)));
         }
 
         RaftClientReply beat(int broker) throws Exception {
             byte[] heartbeat = QueryCodec.encode(new QuorumQuery.Heartbeat(broker, Long.MAX_VALUE, -1, true, true));
-            RaftClientRequest request = requests.setCallId(QuorumCaller.newCall())
-                    .setMessage(Message.valueOf(ByteString.copyFrom(heartbeat)))
+            return ask(RaftClientRequest.readRequestType(true), heartbeat);
+        }
+
+        QuorumQuery.PollAnswer poll(long index) throws Exception {
+            byte[] poll = QueryCodec.encode(new QuorumQuery.Poll(index, 0, 1 << 20));
+            return QueryCodec.decodePoll(ask(RaftClientRequest.staleReadRequestType(0), poll)
+                    .getMessage()
+                    .getContent()
+                    .toByteArray());
+        }
+
+        private RaftClientReply ask(RaftClientRequest.Type type, byte[] query) throws Exception {
+            RaftClientRequest request = requests.setType(type)
+                    .setCallId(QuorumCaller.newCall())
+                    .setMessage(Message.valueOf(ByteString.copyFrom(query)))
                     .build();
             answer = new CompletableFuture<>();
             thread.execute(() -> wire.send(request));
@@ -82,11 +94,15 @@ class FrameShortcutTest {
             return reply;
         }
 
+        void resetEvents() throws Exception {
+            thread.submit(() -> events.set(0)).get();
+        }
+
         /** The answer to the second heartbeat follows that to the offer. */
         int eventsAfterTheOffer() throws Exception {
             beat(1);
             beat(1);
-            thread.submit(() -> events.set(0)).get();
+            resetEvents();
             for (int i = 0; i < BEATS; i++) {
                 assertThat(QueryCodec.decodeHeartbeat(
                                         beat(1).getMessage().getContent().toByteArray())
@@ -122,7 +138,7 @@ class FrameShortcutTest {
     }
 
     @Test
-    void controllerThatLostItsMajorityRefusesFrames() throws Exception {
+    void controllerThatLostItsMajorityRefusesHeartbeatsAndAnswersPolls() throws Exception {
         try (QuorumHarness quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
                 Line line = new Line(active(quorum), quorum.clusterId(), Optional.empty())) {
             QuorumServer first = quorum.leader();
@@ -134,6 +150,11 @@ class FrameShortcutTest {
             Awaitility.await("the loss of the majority").atMost(PATIENCE).until(() -> !first.leads());
 
             assertThat(line.beat(1).getException()).isInstanceOf(NotLeaderException.class);
+            QuorumQuery.PollAnswer all = line.poll(0);
+            assertThat(all.entries()).isNotEmpty();
+            line.resetEvents();
+            assertThat(line.poll(all.nextIndex()).nextIndex()).isGreaterThanOrEqualTo(all.nextIndex());
+            assertThat(line.events).hasValue(0);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.tidemark.quorum.ratis;
 
-import io.tidemark.model.codec.HeartbeatFrame;
+import io.tidemark.model.codec.QueryFrame;
 import io.tidemark.node.Threads;
 import java.net.SocketAddress;
 import java.util.Map;
@@ -13,7 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.ClientMessageEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -32,13 +34,19 @@ import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Flags;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 
 /**
- * Turns each {@link HeartbeatFrame} into a message of the call that has carried the first heartbeat of its connection.
- * This is the outermost interceptor, so {@link PortGuard} and {@link Hangups} treat that message like any other. An
- * answer returns as a frame, and a refusal as a message.
+ * Turns each {@link QueryFrame} into a message of the call that carried its connection's first heartbeat or poll.
+ * This is the outermost interceptor, so {@link PortGuard} and {@link Hangups} treat that message like any other. A
+ * short answer returns as a frame. A long one and a refusal return as messages.
  */
-final class FramedHeartbeats implements ServerInterceptor {
+final class FramedQueries implements ServerInterceptor {
     /** Frames have no flow control, so further ones are discarded while this many of a connection wait. */
     private static final int MOST_WAITING = 64;
+
+    /** Far more than gRPC itself leaves unsent on a connection. */
+    private static final int MOST_UNSENT_BYTES = 256 << 10;
+
+    /** Longer than a poll waits, so that the next one finds its thread. */
+    private static final int IDLE_THREAD_S = 5;
 
     /** The two ends that identify a connection. */
     private record Ends(SocketAddress remote, SocketAddress local) {}
@@ -47,7 +55,12 @@ final class FramedHeartbeats implements ServerInterceptor {
 
     /** A heartbeat may wait for a lock, which the threads of the sockets must not. Idle threads end by themselves. */
     private final Executor threads = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), Threads.daemon("heartbeats"));
+            0,
+            Integer.MAX_VALUE,
+            IDLE_THREAD_S,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            Threads.daemon("framed-queries"));
 
     /** Called with each new connection, before it has read anything. */
     void accept(Http2ConnectionHandler connection) {
@@ -56,11 +69,11 @@ final class FramedHeartbeats implements ServerInterceptor {
             @Override
             public void onUnknownFrame(
                     ChannelHandlerContext context, byte type, int stream, Http2Flags flags, ByteBuf payload) {
-                HeartbeatFrame frame = HeartbeatFrame.decode(type, payload.nioBuffer());
+                QueryFrame frame = QueryFrame.decode(type, payload.nioBuffer());
                 Channel socket = context.channel();
                 Call<?, ?> call = calls.get(new Ends(socket.remoteAddress(), socket.localAddress()));
                 // A caller that does not read its answers gets no more.
-                if (frame != null && call != null && socket.isWritable()) {
+                if (frame != null && call != null && socket.bytesBeforeWritable() < MOST_UNSENT_BYTES) {
                     call.received(context, frame);
                 }
             }
@@ -68,7 +81,7 @@ final class FramedHeartbeats implements ServerInterceptor {
     }
 
     /** A failed write ends the connection, and with it the call. */
-    private static void write(ChannelHandlerContext connection, HeartbeatFrame frame) {
+    private static void write(ChannelHandlerContext connection, QueryFrame frame) {
         connection.writeAndFlush(connection.alloc().ioBuffer().writeBytes(frame.encode()));
     }
 
@@ -90,8 +103,8 @@ final class FramedHeartbeats implements ServerInterceptor {
         private final Executor inOrder = MoreExecutors.newSequentialExecutor(threads);
         private final Semaphore places = new Semaphore(MOST_WAITING);
 
-        /** The first heartbeat, which lends its header to the frames. Null before it, and after the end of the call. */
-        private RaftClientRequestProto first;
+        /** The header of the first heartbeat or poll, which frames reuse. Null before it, and after the call. */
+        private RaftRpcRequestProto first;
 
         Call(Answers<Q, A> answers, ServerCall.Listener<Q> next) {
             super(next);
@@ -105,14 +118,15 @@ final class FramedHeartbeats implements ServerInterceptor {
         public synchronized void onMessage(Q message) {
             if (first == null
                     && message instanceof RaftClientRequestProto request
-                    && DirectHeartbeats.heartbeatIn(request) != null) {
-                first = request;
+                    && !request.hasWrite()
+                    && QueryFrame.carries(request.getMessage().getContent().toByteArray())) {
+                first = request.getRpcRequest();
                 calls.putIfAbsent(ends, this);
             }
             super.onMessage(message);
         }
 
-        void received(ChannelHandlerContext connection, HeartbeatFrame frame) {
+        void received(ChannelHandlerContext connection, QueryFrame frame) {
             if (frame.isOffer()) {
                 write(connection, frame);
             } else if (places.tryAcquire()) {
@@ -121,22 +135,29 @@ final class FramedHeartbeats implements ServerInterceptor {
         }
 
         @SuppressWarnings("unchecked")
-        private synchronized void deliver(ChannelHandlerContext connection, HeartbeatFrame frame) {
+        private synchronized void deliver(ChannelHandlerContext connection, QueryFrame frame) {
             places.release();
             if (first != null) {
                 answers.framed = new Framed(connection, frame.callId());
                 answers.delivering = true;
                 try {
-                    super.onMessage((Q) RaftClientRequestProto.newBuilder()
-                            .setRpcRequest(first.getRpcRequest().toBuilder().setCallId(frame.callId()))
-                            .setRead(first.getRead())
-                            .setMessage(ClientMessageEntryProto.newBuilder()
-                                    .setContent(ByteString.copyFrom(frame.content())))
-                            .build());
+                    super.onMessage((Q) message(frame));
                 } finally {
                     answers.delivering = false;
                 }
             }
+        }
+
+        private RaftClientRequestProto message(QueryFrame frame) {
+            RaftClientRequestProto.Builder message = RaftClientRequestProto.newBuilder()
+                    .setRpcRequest(first.toBuilder().setCallId(frame.callId()))
+                    .setMessage(ClientMessageEntryProto.newBuilder().setContent(ByteString.copyFrom(frame.content())));
+            if (frame.isPoll()) {
+                message.setStaleRead(RaftClientRequest.staleReadRequestType(0).getStaleRead());
+            } else {
+                message.setRead(RaftClientRequest.readRequestType(true).getRead());
+            }
+            return message.build();
         }
 
         @Override
@@ -190,8 +211,8 @@ final class FramedHeartbeats implements ServerInterceptor {
             if (request != null
                     && request.callId() == reply.getRpcReply().getCallId()
                     && reply.getRpcReply().getSuccess()
-                    && content.size() <= HeartbeatFrame.MOST_BYTES) {
-                write(request.connection(), new HeartbeatFrame(request.callId(), content.toByteArray()));
+                    && content.size() <= QueryFrame.MOST_BYTES) {
+                write(request.connection(), new QueryFrame(request.callId(), content.toByteArray()));
             } else {
                 super.sendMessage(answer);
             }

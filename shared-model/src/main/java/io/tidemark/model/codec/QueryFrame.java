@@ -1,20 +1,22 @@
 package io.tidemark.model.codec;
 
+import com.google.protobuf.WireFormat;
+import io.tidemark.model.codec.proto.QuorumQueryP;
 import java.nio.ByteBuffer;
 
 /**
- * A heartbeat or its answer, as an extension frame of HTTP/2 (RFC 9113, 5.5) on the connection of a gRPC call. It
- * stands for a message of that call, and spares both nodes the layers of gRPC and the header of Ratis. Its payload is
- * the call id in eight bytes, and then the content.
+ * A heartbeat, a poll or a short answer to one, as an extension frame of HTTP/2 (RFC 9113, 5.5) on the connection of a
+ * gRPC call. It stands for a message of that call, and spares both nodes the layers of gRPC and the header of Ratis.
+ * Its payload is the call id in eight bytes, and then the content.
  *
  * <p>A broker first sends {@link #OFFER}, and uses frames only once the controller has sent that back. Older
  * controllers and proxies of HTTP/2 discard frames of an unknown type, so they go on receiving messages.
  */
-public final class HeartbeatFrame {
-    /** No heartbeat and no answer to one is longer. */
+public final class QueryFrame {
+    /** A longer answer travels as a message. */
     public static final int MOST_BYTES = 128;
 
-    public static final HeartbeatFrame OFFER = new HeartbeatFrame(0, new byte[0]);
+    public static final QueryFrame OFFER = new QueryFrame(0, new byte[0]);
 
     /** No registered extension has this type. */
     private static final byte TYPE = (byte) 0xf7;
@@ -26,18 +28,34 @@ public final class HeartbeatFrame {
     private final byte[] content;
 
     /** @param content from {@link QueryCodec}, of at most {@link #MOST_BYTES} */
-    public HeartbeatFrame(long callId, byte[] content) {
+    public QueryFrame(long callId, byte[] content) {
         this.callId = callId;
         this.content = content;
     }
 
+    /** True for the encoded queries that an idle broker repeats, and that frames may carry: heartbeats and polls. */
+    public static boolean carries(byte[] query) {
+        return query.length <= MOST_BYTES
+                && (begins(query, QuorumQueryP.HEARTBEAT_FIELD_NUMBER)
+                        || begins(query, QuorumQueryP.POLL_FIELD_NUMBER));
+    }
+
+    private static boolean begins(byte[] query, int field) {
+        return query.length > 0 && WireFormat.getTagFieldNumber(query[0]) == field;
+    }
+
+    /** True if any controller may answer this query. All others are for the active one. */
+    public boolean isPoll() {
+        return begins(content, QuorumQueryP.POLL_FIELD_NUMBER);
+    }
+
     /** Returns null for a frame of another type or of a wrong size, which the caller discards. */
-    public static HeartbeatFrame decode(byte type, ByteBuffer payload) {
+    public static QueryFrame decode(byte type, ByteBuffer payload) {
         int size = payload.remaining() - Long.BYTES;
         if (type != TYPE || size < 0 || size > MOST_BYTES) {
             return null;
         }
-        HeartbeatFrame frame = new HeartbeatFrame(payload.getLong(), new byte[size]);
+        QueryFrame frame = new QueryFrame(payload.getLong(), new byte[size]);
         payload.get(frame.content);
         return frame;
     }
