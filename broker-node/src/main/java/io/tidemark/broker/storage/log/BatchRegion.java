@@ -44,6 +44,16 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
         this(start, end, firstBatchBase, nextOffset, List.of());
     }
 
+    /** Returns the region if it consists of the last appended batches and reaches the bound, else null. Reads no file. */
+    static BatchRegion amongNewest(MemoryIndex index, Query query) {
+        long next = Math.min(query.bound(), query.segmentEnd());
+        int start = index.positionOfNew(query.offset());
+        int end = next == query.segmentEnd() ? query.size() : index.positionOfNew(next);
+        return start >= 0 && end > start && end - start <= query.maxBytes()
+                ? new BatchRegion(start, end, query.offset(), next)
+                : null;
+    }
+
     /**
      * Finds the region by reading headers, starting at {@code from}, a batch boundary at or before the first batch. The
      * {@code index} shortens the scan, so the query must not skip empty batches. Returns null if no batch may be
@@ -53,7 +63,7 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
         int entryAt = index.floorOffset(query.offset());
         boolean toTheEnd = query.segmentEnd() <= query.bound() && query.size() - from <= query.maxBytes();
         if (toTheEnd && entryAt >= 0 && index.get(entryAt).offset() == query.offset()) {
-            // The usual read of a follower that keeps up: the index has the whole answer.
+            // The index has the whole answer.
             return new BatchRegion(from, query.size(), query.offset(), query.segmentEnd());
         }
         // Reads little at a time: only headers are needed, and with large batches most bytes lie between them.

@@ -68,6 +68,10 @@ final class LogReader {
         BatchRegion.Query query = new BatchRegion.Query(
                 segment.size, segments.endOf(segment, logEnd), offset, readable, maxBytes, atLeastOneBatch, skipEmpty);
         boolean settled = skipEmpty || readable < bound || segment != segments.active() && query.segmentEnd() <= bound;
+        BatchRegion newest = skipEmpty || segment.index == null ? null : BatchRegion.amongNewest(segment.index, query);
+        if (newest != null && segments.bytesBehind(segment, newest.start()) <= hotBytes) {
+            return slice(segment, newest, settled);
+        }
         IndexEntry entry = entryFor(segment, offset);
         int near = entry == null ? -1 : entry.position();
         // Empty batches are found only by reading every header, which is no work for the partition loop.

@@ -55,6 +55,7 @@ final class LogTail {
             Check.that(header.leaderEpoch() == epoch, "a staged batch has the epoch", header.leaderEpoch(), epoch);
             int position = active.size + stagedBytes;
             active.index.offer(header.baseOffset(), position, active.maxTimestamp, memoryIndexBytes);
+            active.index.appended(header.baseOffset(), position);
             if (position == 0) {
                 active.firstTimestamp = header.maxTimestamp();
             }

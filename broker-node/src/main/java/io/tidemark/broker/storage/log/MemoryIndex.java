@@ -5,8 +5,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The in-memory index of one recent segment: entries ascending in offset and position, about one per few KiB. */
+/**
+ * The in-memory index of one recent segment: entries ascending in offset and position, about one per few KiB. It also
+ * knows where each of the last few appended batches begins, so that a reader who keeps up causes no search in the file.
+ */
 final class MemoryIndex {
+    private static final int NEWEST_BATCHES = 8;
+
+    /** Pairs of base offset and position, the newest first, -1 where unused; null before the first append. */
+    private long[] newest;
+
     private long[] offsets = new long[16];
     private int[] positions = new int[16];
     private long[] timestamps = new long[16];
@@ -43,6 +51,27 @@ final class MemoryIndex {
         if (size == 0 || position - positions[size - 1] >= Math.max(1, spacing)) {
             add(offset, position, maxTimestampBefore);
         }
+    }
+
+    /** Notes a batch that is being appended. */
+    void appended(long offset, int position) {
+        if (newest == null) {
+            newest = new long[2 * NEWEST_BATCHES];
+            Arrays.fill(newest, -1);
+        }
+        System.arraycopy(newest, 0, newest, 2, newest.length - 2);
+        newest[0] = offset;
+        newest[1] = position;
+    }
+
+    /** Returns the position of the batch with this base offset if it is among the last appended, else -1. */
+    int positionOfNew(long offset) {
+        for (int i = 0; newest != null && i < newest.length; i += 2) {
+            if (newest[i] == offset) {
+                return (int) newest[i + 1];
+            }
+        }
+        return -1;
     }
 
     private void add(long offset, int position, long maxTimestampBefore) {
@@ -86,6 +115,7 @@ final class MemoryIndex {
 
     /** Drops the entries at or behind {@code position}. */
     void truncate(int position) {
+        newest = null;
         size = floorPosition(position - 1) + 1;
         if (storedPosition >= position) {
             storedPosition = size == 0 ? -1 : positions[size - 1];

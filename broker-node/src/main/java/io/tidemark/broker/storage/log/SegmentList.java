@@ -29,6 +29,9 @@ final class SegmentList {
      */
     private final NavigableMap<Long, Segment> byBase;
 
+    /** The last of {@link #byBase}, which every append and most reads need; null if there is none. */
+    private volatile Segment active;
+
     /**
      * Segments that have left the log, and whose files still have their names; oldest first. Concurrent, because a flush
      * may begin during their deletion.
@@ -50,7 +53,7 @@ final class SegmentList {
         this(disk, directory, new ConcurrentSkipListMap<>());
     }
 
-    /** @param byBase holds the segments; a test passes a map that counts how often they are looked up */
+    /** @param byBase an empty map for the segments; a test passes a map that counts how often they are looked up */
     SegmentList(Disk disk, Path directory, NavigableMap<Long, Segment> byBase) {
         this.disk = disk;
         this.directory = directory;
@@ -75,7 +78,7 @@ final class SegmentList {
             long base = Segment.baseOf(name);
             if (base >= 0) {
                 int size = Math.toIntExact(disk.size(directory.resolve(name)));
-                segments.byBase.put(base, new Segment(disk, directory, base, size));
+                segments.add(new Segment(disk, directory, base, size));
             }
         }
         segments.measure();
@@ -101,7 +104,7 @@ final class SegmentList {
     }
 
     boolean isEmpty() {
-        return byBase.isEmpty();
+        return active == null;
     }
 
     Collection<Segment> all() {
@@ -123,11 +126,25 @@ final class SegmentList {
     }
 
     Segment active() {
-        return byBase.lastEntry().getValue();
+        return active;
+    }
+
+    /** Takes a segment whose file exists. */
+    void add(Segment segment) {
+        byBase.put(segment.base(), segment);
+        findActive();
+    }
+
+    private void findActive() {
+        active = byBase.isEmpty() ? null : byBase.lastEntry().getValue();
     }
 
     /** The segment that contains {@code offset} or would contain it; the first segment if the offset is below it. */
     Segment holding(long offset) {
+        Segment last = active;
+        if (offset >= last.base()) {
+            return last;
+        }
         var entry = byBase.floorEntry(offset);
         return entry == null ? first() : entry.getValue();
     }
@@ -139,7 +156,7 @@ final class SegmentList {
 
     /** The end offset of {@code segment}, exclusive. */
     long endOf(Segment segment, long logEnd) {
-        Long next = byBase.higherKey(segment.base());
+        Long next = segment == active ? null : byBase.higherKey(segment.base());
         return next == null ? logEnd : next;
     }
 
@@ -179,7 +196,7 @@ final class SegmentList {
         }
         Segment segment = Segment.create(disk, directory, base);
         segment.bytesBefore = byBase.isEmpty() ? 0 : active().bytesBefore + active().size;
-        byBase.put(base, segment);
+        add(segment);
         return segment;
     }
 
@@ -190,6 +207,7 @@ final class SegmentList {
         while (!byBase.isEmpty() && byBase.lastKey() >= base) {
             Segment segment = active();
             byBase.remove(segment.base());
+            findActive();
             segment.leaveLog();
             disk.delete(segment.path());
         }
@@ -201,6 +219,7 @@ final class SegmentList {
     /** Takes the first segment out of the log. Its file stays until {@link #deleteExpired}. */
     void expireFirst() {
         expired.add(byBase.pollFirstEntry().getValue());
+        findActive();
     }
 
     /**
@@ -255,6 +274,7 @@ final class SegmentList {
         replacements++;
         byBase.put(segment.base(), segment);
         originals.stream().skip(1).forEach(original -> byBase.remove(original.base()));
+        findActive();
         measure();
         beside.execute(() -> {
             for (Segment original : originals) {
@@ -297,6 +317,7 @@ final class SegmentList {
             segment.leaveLog();
         }
         byBase.clear();
+        findActive();
         while (!expired.isEmpty()) {
             expired.remove().leaveLog();
         }

@@ -7,8 +7,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /**
  * Opens a consistent set of a log's segments, for tools that read it while its broker may be running. Compaction and
@@ -39,13 +37,12 @@ final class SegmentSnapshot {
 
     /** Returns null if the log has changed meanwhile, other than by a roll. */
     private static SegmentList open(Disk disk, Path directory, List<String> names) throws IOException {
-        NavigableMap<Long, Segment> byBase = new TreeMap<>();
-        SegmentList segments = new SegmentList(disk, directory, byBase);
+        SegmentList segments = new SegmentList(disk, directory);
         boolean whole = false;
         try {
             for (String name : names) {
                 Segment segment = new Segment(disk, directory, Segment.baseOf(name), 0);
-                byBase.put(segment.base(), segment);
+                segments.add(segment);
                 segment.size = Math.toIntExact(segment.file().size());
             }
             whole = Collections.indexOfSubList(names(disk, directory), names) == 0;

@@ -452,4 +452,19 @@ class SegmentLogTest {
         rig.log.raiseLogStart(13);
         assertThat(rig.log.offsetOfMaxTimestamp(13)).isEmpty();
     }
+
+    @Test
+    void readFindsTheNewBatchesAfterATruncation() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            rig.append(0, 2);
+        }
+        rig.log.truncateTo(2);
+        rig.append(1, 3);
+        rig.append(1, 3);
+
+        ReadResult.Slice read = (ReadResult.Slice) rig.log.read(4, 6, 1000, true);
+        read.slice().release();
+        assertThat(read.nextOffset()).isEqualTo(5);
+        assertThat(read.slice().position()).isEqualTo(Batches.batch(0, 0, 2, 0).remaining());
+    }
 }
