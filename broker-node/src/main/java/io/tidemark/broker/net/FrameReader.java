@@ -2,8 +2,10 @@ package io.tidemark.broker.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
+import io.netty.util.UncheckedBooleanSupplier;
 import java.util.ArrayDeque;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -15,7 +17,7 @@ import java.util.function.Supplier;
  * copied.
  *
  * <p>An announced length alone allocates no memory. The buffer of an unfinished frame is at most as large as the
- * largest of these: 64 KiB (an ordinary read), the size of the connection's last complete frame up to 1 MiB (the client
+ * largest of these: 64 KiB (an ordinary read), twice the size of a recent frame of the connection up to 1 MiB (the client
  * has shown that it sends such frames), and four times the bytes received of this frame. A client can therefore make
  * the broker hold only a multiple of what it sends. A frame far larger than predicted costs copying about a third of
  * its bytes.
@@ -26,9 +28,18 @@ import java.util.function.Supplier;
 public final class FrameReader {
     private static final int LENGTH_BYTES = 4;
     private static final int MIN_READ = 4 << 10;
-    private static final int MAX_PREDICTED = 1 << 20;
+    private static final int MAX_PROVEN = 1 << 20;
     private static final int UNPROVEN = 64 << 10;
     private static final int GROWTH = 4;
+
+    /** After a larger frame, a short read finds the next length first. That costs less than the copy after a wrong guess. */
+    private static final int MAX_GUESSED = 32 << 10;
+
+    // Requests that wait in the socket are read before the loop's turn, and so share its writes and fetches. These
+    // limits keep other connections from waiting for that (X22).
+    private static final int READS_PER_TURN = 16;
+    private static final int BYTES_PER_TURN = 1 << 20;
+    private static final long NANOS_PER_TURN = 1_000_000;
     /** Record type and major version: the first bytes of a handshake in every version of TLS. */
     private static final int TLS_HANDSHAKE = 0x1603;
 
@@ -50,7 +61,11 @@ public final class FrameReader {
     /** Bytes from TLS that follow {@link #pending}; null on a plain connection. */
     private ArrayDeque<ByteBuf> decrypted;
 
+    /** The size of the first read of a frame. */
     private int predicted = 16 << 10;
+
+    /** The size that an announced length may allocate because of recent frames. It shrinks with each smaller frame. */
+    private int proven;
     /** The size that the budget refused for the next read; 0 if none. */
     private int missing;
 
@@ -97,7 +112,7 @@ public final class FrameReader {
 
     /** Returns the channel's receive allocator. Each buffer that it allocates must be passed to {@link #received}. */
     public RecvByteBufAllocator allocator() {
-        return new Allocator();
+        return new Allocator().maxMessagesPerRead(READS_PER_TURN);
     }
 
     /** Takes over the bytes that the channel has read. */
@@ -110,7 +125,7 @@ public final class FrameReader {
             // Happens only if the client half-closes the connection while its requests are held back: the channel then
             // reads all that the kernel holds. The spare room saves copying everything again after each small read.
             int bytes = pending.readableBytes() + read.readableBytes();
-            ByteBuf joined = pool.overdraw(bytes + Math.min(bytes, MAX_PREDICTED), budget);
+            ByteBuf joined = pool.overdraw(bytes + Math.min(bytes, MAX_PROVEN), budget);
             joined.writeBytes(pending).writeBytes(read);
             pending.release();
             read.release();
@@ -197,7 +212,8 @@ public final class FrameReader {
         }
         pending.skipBytes(LENGTH_BYTES);
         ByteBuf frame = pending.readRetainedSlice(length);
-        predicted = Math.max(MIN_READ, Math.min(MAX_PREDICTED, LENGTH_BYTES + length));
+        predicted = length > MAX_GUESSED ? MIN_READ : Math.max(MIN_READ, LENGTH_BYTES + length);
+        proven = Math.max(proven - proven / 8, 2 * Math.min(length, MAX_PROVEN / 2));
         if (!pending.isReadable()) {
             dropPending();
         } else if (source != budget) {
@@ -268,10 +284,10 @@ public final class FrameReader {
     }
 
     private void makeRoom(int have, long need) {
-        int bound = Math.max(UNPROVEN, Math.max(predicted, (int) Math.min(Integer.MAX_VALUE, (long) GROWTH * have)));
+        int bound = Math.max(UNPROVEN, Math.max(proven, (int) Math.min(Integer.MAX_VALUE, (long) GROWTH * have)));
         int target = (int) Math.min(need, bound);
         // The bound rises with every read. A large buffer follows it only when it is full, or for the last time.
-        boolean suffices = pending.capacity() >= target || pending.capacity() > MAX_PREDICTED && target < need;
+        boolean suffices = pending.capacity() >= target || pending.capacity() > MAX_PROVEN && target < need;
         if (growing || pending.readerIndex() == 0 && suffices && pending.isWritable()) {
             missing = 0;
             return;
@@ -315,6 +331,21 @@ public final class FrameReader {
         @Override
         public MaxMessageHandle newHandle() {
             return new MaxMessageHandle() {
+                private long begunNanos;
+
+                @Override
+                public void reset(ChannelConfig config) {
+                    super.reset(config);
+                    begunNanos = System.nanoTime();
+                }
+
+                @Override
+                public boolean continueReading(UncheckedBooleanSupplier mayHaveMore) {
+                    return super.continueReading(mayHaveMore)
+                            && totalBytesRead() < BYTES_PER_TURN
+                            && System.nanoTime() - begunNanos < NANOS_PER_TURN;
+                }
+
                 @Override
                 public ByteBuf allocate(ByteBufAllocator ignored) {
                     return pending != null && pending.isWritable() ? pending.retain() : fresh();

@@ -52,8 +52,9 @@ public final class MessageEncoder {
         MessageSizeAccumulator size = new MessageSizeAccumulator();
         header.addSize(size, cache, headerVersion);
         body.addSize(size, cache, bodyVersion);
-        int likelyBytes = Math.min(size.totalSize(), size.sizeExcludingZeroCopy() + (copies ? SMALL_BYTES : 0));
-        Output output = new Output(allocator.directBuffer(4 + likelyBytes), copies);
+        // A buffer that grows gets new memory, which must be cleared first.
+        int mostBytes = Math.min(size.totalSize(), size.sizeExcludingZeroCopy() + (copies ? FULL_BYTES : 0));
+        Output output = new Output(allocator.directBuffer(4 + mostBytes), copies);
         try {
             output.writeInt(size.totalSize());
             header.write(output, cache, headerVersion);
@@ -114,7 +115,7 @@ public final class MessageEncoder {
 
         private int addFields(List<Object> parts, int from, int to) {
             if (to > from) {
-                parts.add(fields.retainedSlice(from, to - from));
+                parts.add(records.isEmpty() ? fields.retain() : fields.retainedSlice(from, to - from));
             }
             return to;
         }

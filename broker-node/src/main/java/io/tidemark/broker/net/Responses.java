@@ -60,6 +60,8 @@ final class Responses implements LoopHost.Flushable {
         this.connection = connection;
         this.context = context;
         this.settings = settings;
+        // By default Netty puts off the rest of a flush after 16 writes, when the socket is no longer corked.
+        context.channel().config().setWriteSpinCount(PARTS_AT_A_TIME);
     }
 
     /** Returns the stamps for a request whose frame is complete now. */

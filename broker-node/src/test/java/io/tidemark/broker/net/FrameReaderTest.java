@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
+import io.netty.util.ReferenceCountUtil;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -206,5 +207,29 @@ class FrameReaderTest {
         assertThat(budget.used()).isZero();
         pool.tryTake(40 << 20, budget).release();
         pool.close();
+    }
+
+    @Test
+    void largeFramesOfChangingSizesAreReadInPlaceAfterAShortRead() throws Exception {
+        FramePool pool = new FramePool(() -> true);
+        FrameReader reader = new FrameReader(pool, LIMIT);
+        receive(reader, 200_000);
+        for (int bytes : new int[] {300_000, 100_000, 400_000}) {
+            assertThat(receive(reader, bytes)).containsExactly(4096, bytes);
+        }
+        pool.close();
+    }
+
+    /** Returns the size of the buffer of each read that a frame of so many bytes takes. */
+    private static List<Integer> receive(FrameReader reader, int bytes) throws InvalidFrameException {
+        ByteBuf socket = Unpooled.buffer().writeInt(bytes - 4).writeZero(bytes - 4);
+        List<Integer> buffers = new ArrayList<>();
+        while (socket.isReadable()) {
+            ByteBuf buffer = handle(reader).allocate(null);
+            buffers.add(buffer.capacity());
+            reader.received(buffer.writeBytes(socket, Math.min(buffer.writableBytes(), socket.readableBytes())));
+            ReferenceCountUtil.release(reader.next());
+        }
+        return buffers;
     }
 }

@@ -65,7 +65,7 @@ final class LeaderFetch {
     private final Map<PartitionId, FollowingPartition> partitions = new LinkedHashMap<>();
     private final LeaderSession session = new LeaderSession();
     /** Partitions whose position may differ from the one sent last. */
-    private final Set<FollowingPartition> moved = new LinkedHashSet<>();
+    private Set<FollowingPartition> moved = new LinkedHashSet<>();
 
     private PeerLink connection;
     /** Number of requests without a response, at most two. */
@@ -166,7 +166,8 @@ final class LeaderFetch {
         for (FollowingPartition partition : moved) {
             name(partition, rows, nowMs);
         }
-        moved.clear();
+        // The set keeps the table that once held all partitions, and clear() would visit each of its slots.
+        moved = new LinkedHashSet<>();
         List<FetchRequestData.ForgottenTopic> forgotten = new ArrayList<>();
         session.takeLeaving().forEach(gone -> forgotten.add(forgotten(gone)));
         if (session.isEmpty() && forgotten.isEmpty() || !connect(nowMs)) {
