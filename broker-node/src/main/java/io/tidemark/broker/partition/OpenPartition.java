@@ -278,7 +278,7 @@ final class OpenPartition {
     }
 
     /**
-     * True if the replica has received an event or a fetch since the last call. Its next deadline may then have
+     * True if the replica has received an event or a follower's fetch since the last call. Its next deadline may then have
      * changed.
      */
     boolean takeTold() {
@@ -294,7 +294,7 @@ final class OpenPartition {
 
     /** Removes and returns the next effect; null if there is none. */
     Effect nextWanted() {
-        return wanted.poll();
+        return wanted.isEmpty() ? null : wanted.poll();
     }
 
     void wantNothing() {

@@ -91,7 +91,10 @@ final class Read extends Work {
             }
             Effects effects = new Effects();
             verdict = partition.replica().read(partition.loop().now(), fetch, effects);
-            partition.want(effects);
+            // A consumer's fetch changes nothing in the replica, so its next deadline need not be computed again.
+            if (fetch instanceof Fetch.OfFollower) {
+                partition.want(effects);
+            }
         }
         return null;
     }

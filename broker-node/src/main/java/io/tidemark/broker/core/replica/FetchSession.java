@@ -59,6 +59,9 @@ public final class FetchSession {
         private long offeredBound;
         private boolean watched;
 
+        /** True while this partition is in {@link FetchSession#dirty}. */
+        private boolean queued;
+
         /** Unlike the other fields, this one is used on the loop of the partition. */
         private volatile Object replica;
 
@@ -166,7 +169,7 @@ public final class FetchSession {
     /** Partitions found so far, by the id that change notifications carry. */
     private final Map<PartitionId, Partition> found = new HashMap<>();
     /** Partitions to read, longest waiting first: one that returned records goes behind the others (R4.24). */
-    private final Set<Partition> dirty = new LinkedHashSet<>();
+    private List<Partition> dirty = new ArrayList<>();
     /** Partitions whose last answer the reader has not acknowledged by naming them again. */
     private final Set<Partition> unread = new LinkedHashSet<>();
 
@@ -239,17 +242,20 @@ public final class FetchSession {
                 }
                 unread.remove(known);
             }
-            dirty.add(known);
+            markDirty(known);
         }
         for (Name gone : forgotten) {
             Partition partition = partitions.remove(gone);
             if (partition != null) {
                 found.remove(partition.id, partition);
-                dirty.remove(partition);
+                partition.queued = false;
                 unread.remove(partition);
                 dropped.add(partition);
                 nameBytes -= bytesOf(gone);
             }
+        }
+        if (!forgotten.isEmpty()) {
+            dirty.removeIf(partition -> !partition.queued);
         }
         sendAgain();
         return added;
@@ -295,7 +301,7 @@ public final class FetchSession {
             partition.patience--;
             if (partition.patience == 0) {
                 all.remove();
-                dirty.add(partition);
+                markDirty(partition);
             }
         }
     }
@@ -320,15 +326,25 @@ public final class FetchSession {
     public void changed(PartitionId partition) {
         Partition known = found.get(partition);
         if (known != null) {
-            dirty.add(known);
+            markDirty(known);
         }
     }
 
     /** Returns the partitions to read, in order, and marks them as read until they change. */
     public List<Partition> takeDirty() {
-        List<Partition> result = new ArrayList<>(dirty);
-        dirty.clear();
+        List<Partition> result = dirty;
+        dirty = new ArrayList<>();
+        for (int i = 0; i < result.size(); i++) {
+            result.get(i).queued = false;
+        }
         return result;
+    }
+
+    private void markDirty(Partition partition) {
+        if (!partition.queued) {
+            partition.queued = true;
+            dirty.add(partition);
+        }
     }
 
     /**
@@ -336,7 +352,7 @@ public final class FetchSession {
      */
     public void keepDirty(Partition partition) {
         if (partitions.get(partition.name) == partition) {
-            dirty.add(partition);
+            markDirty(partition);
         }
     }
 

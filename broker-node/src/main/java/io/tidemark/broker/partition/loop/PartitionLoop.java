@@ -20,7 +20,6 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.node.MonoClock;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -119,7 +118,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final Set<PartitionHost> leaving = new LinkedHashSet<>();
 
     private final PriorityQueue<Due> timers = new PriorityQueue<>();
-    private final Set<Turn> staged = new LinkedHashSet<>();
+    private Set<Turn> staged = new LinkedHashSet<>();
     private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();
     private final DueWork due = new DueWork();
     private final Map<Long, Watcher> watchers = new HashMap<>();
@@ -528,8 +527,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     }
 
     private void writeStaged() {
-        List<Turn> toWrite = new ArrayList<>(staged);
-        staged.clear();
+        if (staged.isEmpty()) {
+            return;
+        }
+        Set<Turn> toWrite = staged;
+        staged = new LinkedHashSet<>();
         for (Turn partition : toWrite) {
             partition.writeStaged();
         }

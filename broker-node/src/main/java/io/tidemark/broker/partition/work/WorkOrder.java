@@ -143,6 +143,8 @@ public final class WorkOrder {
     public void add(Work work) {
         if (busy && !paused) {
             added.add(work);
+        } else if (!paused && added.isEmpty() && waiting.isEmpty()) {
+            runFrom(work);
         } else {
             waiting.add(work);
             goOn();
@@ -178,12 +180,16 @@ public final class WorkOrder {
     }
 
     private void goOn() {
-        if (busy) {
-            return;
+        if (!busy) {
+            runFrom(next());
         }
+    }
+
+    /** Runs {@code first}, unless it is null, and then the queued work. */
+    private void runFrom(Work first) {
         busy = true;
         try {
-            for (Work work = next(); work != null; work = next()) {
+            for (Work work = first; work != null; work = next()) {
                 begin(work);
             }
         } finally {
@@ -195,7 +201,9 @@ public final class WorkOrder {
         if (paused && !abandoned) {
             return null;
         }
-        return added.isEmpty() ? waiting.poll() : added.poll();
+        // Unlike poll, isEmpty does not touch the queue's array, which is rarely in the processor's cache.
+        ArrayDeque<Work> queue = added.isEmpty() ? waiting : added;
+        return queue.isEmpty() ? null : queue.poll();
     }
 
     private void begin(Work work) {
