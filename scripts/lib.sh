@@ -215,11 +215,16 @@ archive_options() {
   fi
 }
 
+# True if the kernel gives huge pages only to a process that asks for them.
+huge_pages_on_request() {
+  local mode=/sys/kernel/mm/transparent_hugepage/enabled
+  [[ -r $mode && $(<"$mode") == *"[madvise]"* ]]
+}
+
 # Sets QUICK_START to the options for a process whose start matters more than its throughput and its memory.
 quick_start_options() {
-  local huge_pages=/sys/kernel/mm/transparent_hugepage/enabled
   QUICK_START=(-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m)
-  [[ ! -r $huge_pages || $(<"$huge_pages") != *"[madvise]"* ]] || QUICK_START+=(-XX:+UseTransparentHugePages)
+  ! huge_pages_on_request || QUICK_START+=(-XX:+UseTransparentHugePages)
 }
 
 # Sets CLIENT_OPTIONS for the commands of io.tidemark.cli, which report failures themselves and have no log.
@@ -293,6 +298,8 @@ memory_options() {
     # A small young generation stays in the cache: its collections take one or two milliseconds, instead of a hundred
     # with the default of a third of the heap.
     MEMORY_OPTIONS=(-XX:+UseSerialGC "$young")
+    # A request touches objects and code on many pages, and the processor must look up each of them.
+    [[ $1 == controller ]] || ! huge_pages_on_request || MEMORY_OPTIONS+=(-XX:+UseTransparentHugePages)
   else
     # A full collection of a large heap by one thread would outlast the broker's session.
     MEMORY_OPTIONS=(-XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35
