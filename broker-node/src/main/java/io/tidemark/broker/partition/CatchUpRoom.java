@@ -77,7 +77,7 @@ final class CatchUpRoom {
                     .loop()
                     .log(
                             partition.name(),
-                            "waits for room to copy " + Quantities.bytes(wanted) + ": "
+                            () -> "waits for room to copy " + Quantities.bytes(wanted) + ": "
                                     + partition.directory().path()
                                     + " would reach its reserve; make room there, or reassign the partition");
         }
