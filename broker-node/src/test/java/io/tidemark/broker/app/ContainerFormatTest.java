@@ -63,6 +63,26 @@ class ContainerFormatTest {
         assertThat(identity("a")).content().contains("cluster.id=other");
     }
 
+    @Test
+    void foundingControllerNeedsThePasswordThatAVariableNames() throws Exception {
+        Path file = Files.write(
+                root.resolve("controller.properties"),
+                List.of(
+                        "process.roles=controller",
+                        "node.id=101",
+                        "controller.quorum.voters=101@localhost:9093",
+                        "log.dirs=" + root.resolve("c")));
+        Path password = root.resolve("password");
+        Map<String, String> environment = Map.of("TIDEMARK_ADMIN_PASSWORD_FILE", password.toString());
+        assertThatThrownBy(() -> ContainerMain.format(file, NodeConfig.load(file), environment))
+                .hasMessageContaining("must name a readable file");
+        assertThat(identity("c")).doesNotExist();
+
+        Files.writeString(password, "a\",b]\n");
+        ContainerMain.format(file, NodeConfig.load(file), environment);
+        assertThat(root.resolve("c").resolve("quorum.first-users")).isNotEmptyFile();
+    }
+
     private Path identity(String disk) {
         return root.resolve(disk).resolve(DirectoryIdentity.FILE);
     }
