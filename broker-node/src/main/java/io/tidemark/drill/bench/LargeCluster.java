@@ -1,16 +1,14 @@
 package io.tidemark.drill.bench;
 
-import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Servers;
 import io.tidemark.drill.Waiting;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
@@ -22,7 +20,6 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 record LargeCluster(String bootstrap, Servers servers, int topicCount) {
     private static final int PARTITIONS = 1_000;
     private static final int BROKERS = 3;
-    private static final int PATIENCE_S = 600;
 
     /** Creates the partitions, rests for so many seconds, and measures twice as long. */
     void idle(int seconds, Figures figures, Figure cpu, Figure memory) {
@@ -43,9 +40,9 @@ record LargeCluster(String bootstrap, Servers servers, int topicCount) {
                         new ByteArraySerializer(),
                         new ByteArraySerializer())) {
             topics.awaitBrokers();
-            for (int topic = 1; topic <= topicCount; topic++) {
-                topics.create("large-" + topic, PARTITIONS, BROKERS, Map.of("min.insync.replicas", "2"));
-                ManyPartitions.write(producer, "large-" + topic, PARTITIONS);
+            for (String topic : names()) {
+                topics.create(topic, PARTITIONS, BROKERS, Map.of("min.insync.replicas", "2"));
+                ManyPartitions.write(producer, topic, PARTITIONS);
             }
         }
     }
@@ -61,33 +58,40 @@ record LargeCluster(String bootstrap, Servers servers, int topicCount) {
         figures.add(Figure.LARGE_STOP, (System.nanoTime() - start) / 1e9);
     }
 
-    /** Kills broker 1 after {@link #idle}, and starts it again. */
+    /** Kills broker 1 after {@link #idle}, and starts it again. The times are those at which broker 3 shows the result. */
     void failOver(Figures figures) {
-        try (KafkaConsumer<byte[], byte[]> client = Consuming.open(bootstrap, IsolationLevel.READ_UNCOMMITTED)) {
-            Predicate<PartitionInfo> inSync = partition -> partition.inSyncReplicas().length == BROKERS;
-            Waiting.until("all replicas in sync", PATIENCE_S, () -> all(client, inSync));
+        try (MetadataPolls watch = new MetadataPolls(bootstrap.substring(bootstrap.lastIndexOf(',') + 1))) {
+            awaitInSync(watch);
             long killed = System.nanoTime();
             servers.signal(1, "KILL");
-            Waiting.until(
-                    "new leaders",
-                    PATIENCE_S,
-                    () -> all(
-                            client,
-                            partition -> partition.leader() != null
-                                    && partition.leader().id() > 1));
+            watch.await("new leaders", names(), 0.02, partition -> partition.leaderId() > 1);
             figures.add(Figure.HUGE_LEADERS, (System.nanoTime() - killed) / 1e9);
+            watch.await(
+                    "ISRs without broker 1",
+                    names(),
+                    0.1,
+                    partition -> !partition.isrNodes().contains(1));
             servers.awaitGone(1);
             long started = System.nanoTime();
             servers.start(1);
-            RateLimiter rounds = RateLimiter.create(1);
-            Waiting.until("all replicas in sync", PATIENCE_S, () -> rounds.tryAcquire() && all(client, inSync));
+            awaitInSync(watch);
             figures.add(Figure.HUGE_IN_SYNC, (System.nanoTime() - started) / 1e9);
+        } catch (IOException e) {
+            throw new DrillException("cannot reach broker 3: " + e, e);
         }
     }
 
-    /** Asks for one topic first, because the list of all takes processor time from the brokers. */
-    private boolean all(KafkaConsumer<?, ?> client, Predicate<PartitionInfo> wanted) {
-        return client.partitionsFor("large-" + topicCount).stream().allMatch(wanted)
-                && client.listTopics().values().stream().flatMap(List::stream).allMatch(wanted);
+    private void awaitInSync(MetadataPolls watch) {
+        watch.await(
+                "all replicas in sync",
+                names(),
+                0.25,
+                partition -> partition.isrNodes().size() == BROKERS);
+    }
+
+    private List<String> names() {
+        return IntStream.rangeClosed(1, topicCount)
+                .mapToObj(topic -> "large-" + topic)
+                .toList();
     }
 }
