@@ -17,6 +17,7 @@ import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -65,7 +66,7 @@ final class LeaderFetch {
     private final Map<PartitionId, FollowingPartition> partitions = new LinkedHashMap<>();
     private final LeaderSession session = new LeaderSession();
     /** Partitions whose position may differ from the one sent last. */
-    private Set<FollowingPartition> moved = new LinkedHashSet<>();
+    private final Set<FollowingPartition> moved = new LinkedHashSet<>();
 
     private PeerLink connection;
     /** Number of requests without a response, at most two. */
@@ -163,11 +164,12 @@ final class LeaderFetch {
             moved.addAll(partitions.values());
         }
         Map<TopicId, FetchRequestData.FetchTopic> rows = new LinkedHashMap<>();
-        for (FollowingPartition partition : moved) {
-            name(partition, rows, nowMs);
+        // A leader that did not answer is probably dead, so thousands of rows wait until it answers again.
+        Iterator<FollowingPartition> next = moved.iterator();
+        while (next.hasNext() && (reachable || session.size() < Slices.ROWS)) {
+            name(next.next(), rows, nowMs);
+            next.remove();
         }
-        // The set keeps the table that once held all partitions, and clear() would visit each of its slots.
-        moved = new LinkedHashSet<>();
         List<FetchRequestData.ForgottenTopic> forgotten = new ArrayList<>();
         session.takeLeaving().forEach(gone -> forgotten.add(forgotten(gone)));
         if (session.isEmpty() && forgotten.isEmpty() || !connect(nowMs)) {

@@ -135,4 +135,8 @@ final class LeaderSession {
     boolean isEmpty() {
         return told.isEmpty();
     }
+
+    int size() {
+        return told.size();
+    }
 }
