@@ -324,6 +324,9 @@ jvm_options() {
     || JVM_OPTIONS=(-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:PerMethodTrapLimit=0 -XX:PerBytecodeTrapLimit=0)
   # Before Java 25 a thread updates the figures of jstat, by default twenty times a second.
   [[ $JAVA_MAJOR -ge 25 ]] || JVM_OPTIONS+=(-XX:PerfDataSamplingInterval=1000)
+  # Older Java also stops all threads once a second to tidy compiled calls. The event loops then wait until every thread
+  # has had a processor.
+  [[ $JAVA_MAJOR -ge 25 ]] || JVM_OPTIONS+=(-XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=60000)
   # Below this size, loading a class never stops the node for a full collection. By default that happens at the first
   # use of a feature, and takes a tenth of a second.
   JVM_OPTIONS+=(-XX:MetaspaceSize=256m "${MEMORY_OPTIONS[@]}")

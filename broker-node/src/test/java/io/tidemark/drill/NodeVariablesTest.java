@@ -20,7 +20,7 @@ class NodeVariablesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # variables | options | no options | warning
-            A=b | -Xmx512m -XX:+UseSerialGC | -XX:+UseG1GC |
+            A=b | -Xmx512m -XX:+UseSerialGC -XX:GuaranteedSafepointInterval=60000 | -XX:+UseG1GC |
             KAFKA_HEAP_OPTS=-Xms1G -Xmx1G | -Xms1G -Xmx1G -XX:+UseSerialGC | -Xmx512m |
             KAFKA_HEAP_OPTS=-Xms6g -Xmx6g | -Xmx6g -XX:+UseG1GC -XX:MetaspaceSize=256m | -XX:+UseSerialGC -Xmn32m |
             KAFKA_HEAP_OPTS=-XX:MaxRAMPercentage=50 | -XX:+UseG1GC | -Xmx512m |
