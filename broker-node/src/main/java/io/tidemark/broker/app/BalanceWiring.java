@@ -8,6 +8,7 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.MovePace;
 import io.tidemark.broker.partition.traffic.Tally;
+import io.tidemark.broker.partition.traffic.WriteSpeed;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
@@ -40,13 +41,14 @@ final class BalanceWiring implements Part {
     private static final double NOTABLE_FILL = 0.01;
 
     /** A change of any of these makes the controller need a fresh report. */
-    private record Occasion(int controller, long epoch, Set<Integer> brokers, Set<Integer> retiring) {}
+    private record Occasion(int controller, long epoch, Set<Integer> brokers, Set<Integer> retiring, boolean slow) {}
 
     private final BrokerContext broker;
     private final QuorumLink link;
     private final Partitions partitions;
 
     private MovePace pace = MovePace.FIRST;
+    private WriteSpeed speed = WriteSpeed.FIRST;
     /** The counters of all partition loops at the last run of the job. */
     private Tally counted = new Tally();
     /** The circumstances of the last report; null before the first. */
@@ -89,14 +91,18 @@ final class BalanceWiring implements Part {
                 .map(Placing::move)
                 .min(Comparator.naturalOrder())
                 .orElse(MoveReason.NONE);
-        pace = pace.next(urgent, ackNanos(), BalanceSettings.of(image).maxRate());
+        double ackNanos = ackNanos();
+        speed = speed.next(counted.of(Counted.WRITES), counted.of(Counted.SLOW_WRITES));
+        pace = pace.next(
+                urgent, ackNanos, speed.slow(), BalanceSettings.of(image).maxRate());
         partitions.loop(0).ports().quotas().moveRate(LongMath.saturatedAdd(pace.rate(), movingWriteRate));
         moved |= urgent != MoveReason.NONE;
         Occasion now = new Occasion(
                 link.controllers().get(0).id(),
                 self.epoch(),
                 Set.copyOf(image.brokers().keySet()),
-                image.retiring());
+                image.retiring(),
+                speed.slow());
         long sinceMs = MonoClock.SYSTEM.now().ms() - reportedMs;
         if (report.isDone()
                 && (report.isCompletedExceptionally()
@@ -142,6 +148,7 @@ final class BalanceWiring implements Part {
                     self.epoch(),
                     reportedDisk,
                     pace.rate(),
+                    speed.slow(),
                     first,
                     replicas.size(),
                     replicas.subList(first, Math.min(replicas.size(), first + QuorumQuery.Load.MOST_REPLICAS)));

@@ -3,6 +3,8 @@ package io.tidemark.broker.partition;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.latency.Cause;
+import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.partition.traffic.WriteSpeed;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.LogStore;
@@ -73,6 +75,7 @@ final class LogWriter {
             return null;
         }
         SegmentLog log = partition.log();
+        long bytes = log.stagedBytes();
         MonoTime begun = partition.loop().refreshTime();
         try {
             log.write();
@@ -82,6 +85,8 @@ final class LogWriter {
         }
         long tookMs = partition.loop().refreshTime().since(begun);
         tellIfSlow(tookMs);
+        partition.loop().tally().add(Counted.WRITES, 1);
+        partition.loop().tally().add(Counted.SLOW_WRITES, WriteSpeed.isSlow(bytes, tookMs) ? 1 : 0);
         partition.loop().stalls().wrote(partition.directory().path(), tookMs * 1_000_000);
         partition.stamper.wrote(System::nanoTime);
         releaseWritten();

@@ -58,6 +58,8 @@ final class BalancerMoves {
             return false;
         } else if (underWay && state.removing().contains(move.from())) {
             return true;
+        } else if (move.reason() == MoveReason.LEADERS && state.isMovingTo(move.from())) {
+            return state.isr().contains(move.to()) && !state.removing().contains(move.to());
         }
         boolean wanted = switch (move.reason()) {
             case REPAIR -> !PartitionMoves.active(image, move.from());
@@ -77,6 +79,13 @@ final class BalancerMoves {
         List<Integer> replicas = RunningMoves.origin(state);
         if (move.reason() == MoveReason.NONE) {
             return change.assignment(new PartitionChange.Assignment(replicas, List.of(), List.of()), state.minIsr());
+        } else if (move.reason() == MoveReason.LEADERS && state.reassigning()) {
+            // The move goes on, and its end elects the first replica (R7.115).
+            List<Integer> order = new ArrayList<>(state.replicas());
+            Collections.swap(order, order.indexOf(move.from()), order.indexOf(move.to()));
+            return change.assignment(
+                            new PartitionChange.Assignment(order, state.adding(), state.removing()), state.minIsr())
+                    .placing(state.placing());
         } else if (move.reason() == MoveReason.LEADERS) {
             Collections.swap(replicas, replicas.indexOf(move.from()), replicas.indexOf(move.to()));
             return change.assignment(new PartitionChange.Assignment(replicas, List.of(), List.of()), state.minIsr())

@@ -76,6 +76,7 @@ public final class BalanceCodec {
                 .setFree(load.disk().free())
                 .setLacksReserve(load.disk().lacksReserve())
                 .setMoveRate(load.moveRate())
+                .setSlow(load.slow())
                 .setFirst(load.first())
                 .setTotal(load.total());
         load.disk()
@@ -114,6 +115,7 @@ public final class BalanceCodec {
                                         one.getLacksReserve()))
                                 .toList()),
                 load.getMoveRate(),
+                load.getSlow(),
                 load.getFirst(),
                 load.getTotal(),
                 load.getReplicasList().stream()

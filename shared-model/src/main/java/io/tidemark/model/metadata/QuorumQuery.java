@@ -245,6 +245,7 @@ public sealed interface QuorumQuery {
      * leads or receives. Rates are bytes per second.
      *
      * @param moveRate the broker's present limit for moves
+     * @param slow true if most writes to its disks are slow; false if its version does not report that
      * @param first the place of this part's first replica among the {@code total} of the report
      */
     record Load(
@@ -252,6 +253,7 @@ public sealed interface QuorumQuery {
             long brokerEpoch,
             DiskLoad disk,
             long moveRate,
+            boolean slow,
             int first,
             int total,
             List<ReplicaLoad> replicas)

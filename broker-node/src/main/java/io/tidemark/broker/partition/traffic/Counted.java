@@ -28,6 +28,9 @@ public enum Counted {
     /** Fetches that timed out without enough new records. */
     CONSUMER_FETCHES_EXPIRED,
     FOLLOWER_FETCHES_EXPIRED,
+    /** Writes to segments, and those of them that were slow ({@link WriteSpeed}). */
+    WRITES,
+    SLOW_WRITES,
     ISR_SHRINKS,
     ISR_EXPANDS,
     ISR_UPDATES_REFUSED;

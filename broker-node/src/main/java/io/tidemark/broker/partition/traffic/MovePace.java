@@ -25,8 +25,9 @@ public record MovePace(long rate, double quietNanos) {
     /**
      * @param urgent the most urgent move in the cluster; NONE if there is none
      * @param ackNanos the mean time of acks=all since the last call; 0 without such requests
+     * @param slow true if the broker writes slowly. A new broker leads nothing, so it sees no producer wait
      */
-    public MovePace next(MoveReason urgent, double ackNanos, long maxRate) {
+    public MovePace next(MoveReason urgent, double ackNanos, boolean slow, long maxRate) {
         long least = Math.min(maxRate, urgent == MoveReason.REPAIR ? LEAST_FOR_REPAIR : LEAST);
         double usual = quietNanos == 0 ? ackNanos : quietNanos;
         if (urgent == MoveReason.NONE) {
@@ -35,7 +36,7 @@ public record MovePace(long rate, double quietNanos) {
                     Longs.constrainToRange(rate - maxRate / STEPS, least, maxRate),
                     ackNanos == 0 ? usual : usual + WEIGHT * (ackNanos - usual));
         }
-        long wanted = ackNanos > TOLERATED * usual ? rate / 2 : LongMath.saturatedAdd(rate, maxRate / STEPS);
+        long wanted = slow || ackNanos > TOLERATED * usual ? rate / 2 : LongMath.saturatedAdd(rate, maxRate / STEPS);
         return new MovePace(Longs.constrainToRange(wanted, least, maxRate), usual);
     }
 }

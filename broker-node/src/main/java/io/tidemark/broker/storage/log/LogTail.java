@@ -31,6 +31,10 @@ final class LogTail {
         return stagedEnd;
     }
 
+    int stagedBytes() {
+        return stagedBytes;
+    }
+
     boolean nothingStaged() {
         return staged.isEmpty();
     }

@@ -164,6 +164,11 @@ public final class SegmentLog {
         return segments.sizeInBytes();
     }
 
+    /** The bytes that the next write will add. */
+    public int stagedBytes() {
+        return tail.stagedBytes();
+    }
+
     // ---------------------------------------------------------------------------------------------- append
 
     /**

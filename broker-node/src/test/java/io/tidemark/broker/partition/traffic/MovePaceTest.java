@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.metadata.MoveReason;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,7 +24,15 @@ class MovePaceTest {
         "10, NONE, 0, 100, 10, 100"
     })
     void risesByStepsAndHalves(long rate, MoveReason urgent, double ack, long most, long next, double quiet) {
-        assertThat(new MovePace(rate * 1_000_000, 100).next(urgent, ack, most * 1_000_000))
+        assertThat(new MovePace(rate * 1_000_000, 100).next(urgent, ack, false, most * 1_000_000))
                 .isEqualTo(new MovePace(next * 1_000_000, quiet));
+    }
+
+    @Test
+    void slowDiskHalvesTheRateWithoutProducers() {
+        assertThat(new MovePace(40_000_000, 0)
+                        .next(MoveReason.EVEN, 0, true, 100_000_000)
+                        .rate())
+                .isEqualTo(20_000_000);
     }
 }

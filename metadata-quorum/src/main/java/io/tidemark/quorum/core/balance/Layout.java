@@ -105,6 +105,12 @@ final class Layout {
     }
 
     void plan(Move move) {
+        apply(move);
+        planned.add(move);
+    }
+
+    /** Shows the effect of a move that needs no admission. */
+    void apply(Move move) {
         PlannedPartition part = move.part();
         Node from = move.from();
         part.replicas[0].count(Load.OF_LEADERS, part, -1);
@@ -124,7 +130,6 @@ final class Layout {
         }
         part.replicas[0].count(Load.OF_LEADERS, part, 1);
         part.movable = false;
-        planned.add(move);
     }
 
     boolean racksAllow(PlannedPartition part, Node from, Node to) {

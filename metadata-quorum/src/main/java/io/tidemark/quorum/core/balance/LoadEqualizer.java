@@ -117,10 +117,9 @@ final class LoadEqualizer {
             double least = closing ? load.closedGap(mean) : load.wideGap(mean);
             BitSet skipped = closing ? tried.get(load) : new BitSet();
             for (int low = 0; low < levels.length; low++) {
-                boolean receives = !closing
-                        || reason == MoveReason.LEADERS
-                        || timers.filling.isEmpty()
-                        || timers.filling.contains(nodes.get(low).id);
+                boolean receives = reason == MoveReason.LEADERS
+                        ? !nodes.get(low).slow
+                        : !closing || timers.filling.isEmpty() || timers.filling.contains(nodes.get(low).id);
                 for (int high = 0; receives && high < levels.length; high++) {
                     if (levels[high] - levels[low] >= least && !skipped.get(high * levels.length + low)) {
                         gaps.add(new Gap(load, nodes.get(high), nodes.get(low), (levels[high] - levels[low]) / mean));

@@ -38,6 +38,7 @@ final class Loads {
             long atMs,
             DiskLoad disk,
             long moveRate,
+            boolean slow,
             Map<PartitionId, Long> bytes,
             long logBytes,
             List<Volume> volumes) {}
@@ -96,7 +97,8 @@ final class Loads {
         List<Volume> volumes =
                 Volume.of(image, broker.id(), part.disk(), bytes, last == null ? List.of() : last.volumes(), now.ms());
         brokers.put(
-                broker.id(), new OfBroker(broker.epoch(), now.ms(), part.disk(), part.moveRate(), bytes, sum, volumes));
+                broker.id(),
+                new OfBroker(broker.epoch(), now.ms(), part.disk(), part.moveRate(), part.slow(), bytes, sum, volumes));
     }
 
     private void note(ReplicaLoad row, boolean leads, long nowMs) {

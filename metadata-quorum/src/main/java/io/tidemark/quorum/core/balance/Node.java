@@ -25,6 +25,9 @@ final class Node {
     final List<PlannedPartition> parts = new ArrayList<>();
     private final double[] loads = new double[Load.values().length];
 
+    /** True if it writes slowly and most others do not; see {@link SlowTargets}. */
+    boolean slow;
+
     /** Its disk relative to the mean disk. */
     double size = 1;
     /** Bytes in use once all moves have ended. */

@@ -64,6 +64,8 @@ final class Planner {
         List<Node> lost = lost();
         List<Move> begun = new RunningMoves(layout, timers, nowMs, node -> acts && lost.contains(node), obstacles::add)
                 .corrections();
+        SlowTargets.mark(layout, obstacles::add);
+        begun.addAll(SlowTargets.otherLeaders(layout));
         List<QuorumCommand> commands = new ArrayList<>(Rebuilds.plan(layout, obstacles::add));
         List<Integer> silent = layout.targets.stream()
                 .filter(node -> node.report == null)

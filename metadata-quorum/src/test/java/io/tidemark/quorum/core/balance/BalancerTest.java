@@ -17,6 +17,7 @@ import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,33 @@ class BalancerTest {
                         .count())
                 .isBetween(15L, 19L);
         assertThat(c.moves).isEqualTo(c.replicas().get(3));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, false", "3, true", "1, true"})
+    void slowTargetIsFilledButLeadsOnlyIfOthersAreSlowToo(int firstSlow, boolean leads) {
+        brokers("aaa");
+        c.topic("t", 48, 1 << 20);
+        c.minutes(1);
+        brokers("a");
+        c.stuck.add(4);
+        c.minutes(1);
+        IntStream.rangeClosed(firstSlow, 4).forEach(c.slow::add);
+        c.minutes(1);
+        assertThat(c.image.reassigning())
+                .isNotEmpty()
+                .allMatch(id -> c.image.partition(id).isMovingTo(4));
+        c.stuck.clear();
+        c.settle();
+        assertThat(c.replicas().get(3)).isGreaterThan(32);
+        assertThat(c.image.topic("t").partitions().stream().anyMatch(state -> state.leader() == 4))
+                .isEqualTo(leads);
+        assertThat(c.report().obstacles().toString().contains("broker 4 writes slowly"))
+                .isEqualTo(!leads);
+
+        c.slow.clear();
+        c.settle();
+        assertThat(c.report().brokers().get(3).leaders()).isGreaterThan(10);
     }
 
     @Test

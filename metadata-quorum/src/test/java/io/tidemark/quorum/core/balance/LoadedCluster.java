@@ -54,6 +54,9 @@ final class LoadedCluster {
     final Map<PartitionId, Traffic> traffic = new HashMap<>();
     /** Targets that copy nothing. */
     final Set<Integer> stuck = new HashSet<>();
+    /** Brokers that report slow writes. */
+    final Set<Integer> slow = new HashSet<>();
+
     /** Brokers whose reports are late. */
     final Set<Integer> silent = new HashSet<>();
 
@@ -380,6 +383,7 @@ final class LoadedCluster {
                             ref(broker).brokerEpoch(),
                             disk,
                             COPY_RATE,
+                            slow.contains(broker),
                             first,
                             rows.size(),
                             rows.subList(first, Math.min(rows.size(), first + QuorumQuery.Load.MOST_REPLICAS))),
