@@ -25,7 +25,14 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$0")/../lib.sh"
 
-[[ ! " $* " =~ \ (-h|--help)\  ]] || { usage; exit 0; }
+# A wrong option must not cost an installation and a build.
+for word in "$@"; do
+  case $word in
+    -h | --help) usage; exit 0 ;;
+    --image | --combined | --bare) ;;
+    -*) die "unknown option $word (--help explains)" ;;
+  esac
+done
 software=$ROOT/scripts/dev/test-software.sh
 "$software" check kubernetes || "$software" kubernetes
 "$software" check kubernetes || die "Kubernetes needs root, with the right to make namespaces"
