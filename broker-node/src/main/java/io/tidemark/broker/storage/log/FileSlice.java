@@ -42,8 +42,9 @@ public final class FileSlice {
         for (int i = 0; i < region.holes().size(); i++) {
             length -= region.holes().get(i).end() - region.holes().get(i).start();
         }
+        ReopeningFile file = segment.file();
         Check.that(segment.retain(), "the segment of a slice is in use");
-        return new FileSlice(segment, segment.file(), region.start(), length, region.holes());
+        return new FileSlice(segment, file, region.start(), length, region.holes());
     }
 
     /** Exchanges the caller's reference for slices without holes, which have the same bytes. */

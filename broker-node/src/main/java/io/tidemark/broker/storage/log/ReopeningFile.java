@@ -47,8 +47,11 @@ final class ReopeningFile implements Disk.File {
         adopt(disk.create(path)).release();
     }
 
-    /** Opens the file unless it has been open before. */
+    /** Opens the file unless it has been open before. Reports a loss that had no caller, so that no stale bytes are served. */
     void openOnce() throws IOException {
+        if (lostUnseen) {
+            requireNoLoss();
+        }
         if (current == null) {
             use().release();
         }
@@ -72,6 +75,9 @@ final class ReopeningFile implements Disk.File {
         synchronized (this) {
             old = current;
             current = null;
+            // The copy was checked, so what the old disk has lost must not fail the new one.
+            lost = null;
+            lostUnseen = false;
         }
         if (old != null) {
             old.retire();
@@ -293,7 +299,7 @@ final class ReopeningFile implements Disk.File {
                     sync();
                 } catch (LostWritesException e) {
                     lostUnseen = true;
-                    LOG.error("{}; the next write or sync of this segment fails its disk", e.getMessage());
+                    LOG.error("{}; the next use of this segment fails its disk", e.getMessage());
                 } catch (IOException e) {
                     LOG.debug("{} stays open, because it cannot be synced", path, e);
                 } finally {

@@ -84,13 +84,19 @@ class ReopeningFileTest {
     }
 
     @Test
-    void failedSyncBeforeACloseFailsLaterWritesAndSyncs() throws IOException {
+    void failedSyncBeforeACloseFailsEveryLaterUseUntilAMove() throws IOException {
         try (ReopeningFile file = file()) {
             write(file, 0);
             nextSyncFails = true;
             assertThat(pool.closeOne()).isTrue();
             assertThatThrownBy(() -> write(file, 1)).isInstanceOf(LostWritesException.class);
             assertThatThrownBy(file::sync).isInstanceOf(LostWritesException.class);
+            assertThatThrownBy(file::openOnce).isInstanceOf(LostWritesException.class);
+
+            file.moved();
+            write(file, 1);
+            file.sync();
+            assertThat(file.size()).isEqualTo(2);
         }
     }
 
