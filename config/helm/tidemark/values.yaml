@@ -51,7 +51,8 @@ external:
   # Allows these addresses without adminPassword, so that everyone who reaches them may do everything.
   withoutLogin: false
 
-# Any keys of the nodes: {log.retention.hours: 24}. super.users and config.providers add to those of the chart.
+# Any keys of the nodes but their ids, roles, voters and directories: {log.retention.hours: 24}.
+# super.users and config.providers add to those of the chart.
 config: {}
 # More variables of the nodes, such as KAFKA_OPTS, in the form of a container's "env".
 env: []

@@ -1,6 +1,8 @@
 {{- /* Refuses the combinations of values that the schema cannot explain. */}}
 {{- $values := .Values }}
-{{- if and $values.combined (or $values.pools (ne (int $values.brokers) 3)) }}
+{{- if not (regexMatch "^[a-z][^.]*$" .Release.Name) }}
+{{- fail "the release's name becomes that of a Service, so it must begin with a letter and have no dot" }}
+{{- else if and $values.combined (or $values.pools (ne (int $values.brokers) 3)) }}
 {{- fail "combined=true runs exactly three nodes; remove \"brokers\" and \"pools\"" }}
 {{- else if and $values.adminPassword.secret (not $values.tls.secret) }}
 {{- fail "adminPassword.secret needs tls.secret, because the nodes know each other by their certificate" }}
@@ -20,8 +22,11 @@
 {{- fail (print "Kubernetes starts no pod of " .name ", which has over 52 characters; shorten the name of the release or rack") }}
 {{- end }}
 {{- end }}
-{{- with lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-commands") }}
-{{- if eq (toJson .data | contains "security.protocol=SSL") (empty $values.tls.secret) }}
-{{- fail "an upgrade cannot turn TLS on or off. Repeat your values, or uninstall and install again, which keeps the data" }}
+{{- $names := keys $values.config }}
+{{- range $values.env }}{{ $names = append $names .name }}{{ end }}
+{{- range $names }}
+{{- $variable := replace "." "_" . | upper | trimPrefix "KAFKA_" | trimPrefix "CFG_" }}
+{{- if regexMatch "^(LOG_DIRS|METADATA_LOG_DIR|(NODE|BROKER)_ID|PROCESS_ROLES|CONTROLLER_QUORUM_VOTERS)$" $variable }}
+{{- fail (printf "remove %s from the values: with your own KAFKA_%s, the nodes would not find their data" . $variable) }}
 {{- end }}
 {{- end }}

@@ -4,17 +4,13 @@ that another upgrade can mend a cluster that does not answer. A rollback is not 
 */}}
 {{- $brokers := include "tidemark.pods" (list . "broker") | fromYaml }}
 {{- $removes := false }}
-{{- range $set := (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
 {{- $labels := dig "metadata" "labels" dict . }}
 {{- $own := printf "{%s, app.kubernetes.io/component: broker}" (include "tidemark.labels" $) | fromYaml }}
 {{- if deepEqual $labels (merge $own $labels) }}
 {{- $first := dig "spec" "ordinals" "start" 0 . }}
 {{- range untilStep (int $first) (add $first .spec.replicas | int) 1 }}
-{{- $pod := get $brokers (toString .) }}
-{{- $removes = or $removes (not $pod) }}
-{{- if and $pod (ne $pod (print $set.metadata.name "-" .)) }}
-{{- fail (printf "broker %d of %s would start as %s, without its volumes; keep \"combined\" and the ids of pools as they were" . $set.metadata.name $pod) }}
-{{- end }}
+{{- $removes = or $removes (not (hasKey $brokers (toString .))) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,11 +30,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HelmChartTest {
     private static final String SECURED = "tls.secret=tls,adminPassword.secret=admin";
     private static final String HOSTS = "external.hosts.1=a:1,external.hosts.2=b:2,external.hosts.3=c:3";
+    private static final String FOREVER = "config.log\\.retention\\.hours=-1";
     private static final String POOLS =
             "pools[0].rack=a,pools[0].firstId=1,pools[0].brokers=3,pools[1].rack=b,pools[1].brokers=2,pools[1].firstId=";
 
     @TempDir
     private Path folder;
+
+    private Path chart = Path.of("../config/helm/tidemark");
 
     @ParameterizedTest
     @ValueSource(
@@ -74,39 +78,140 @@ class HelmChartTest {
                 "adminPassword.secret=admin|needs tls.secret",
                 HOSTS + "|open the cluster to everyone",
                 SECURED + ",brokers=4," + HOSTS + "|address of broker 4",
+                "config.log\\.dirs=/tmp/kafka-logs|KAFKA_LOG_DIRS",
+                "config.metadata\\.log\\.dir=/tmp/metadata|KAFKA_METADATA_LOG_DIR",
+                "config.node\\.id=1|KAFKA_NODE_ID",
+                "env[0].name=KAFKA_LOG_DIRS,env[0].value=/var/lib/kafka/data|KAFKA_LOG_DIRS",
                 POOLS + "3|repeats",
                 POOLS + "100|repeats"
             })
     void wrongValuesAreRefused(String values, String reason) throws Exception {
-        Run run = helm("template", values);
-        assertThat(run.status()).isOne();
+        assertRefused(helm("template", values), reason);
+    }
+
+    @Test
+    void onlyNamesThatKubernetesCanRunAreAccepted() throws Exception {
+        String longest = "r".repeat(41);
+        assertThat(settings(SECURED, "--name-template=" + longest, "--namespace=" + "n".repeat(63)))
+                .allSatisfy(settings -> assertThat(settings.warnings()).isEmpty());
+        assertRefused(helm("template", SECURED, "--name-template=r" + longest), "shorten");
+        assertRefused(helm("template", SECURED, "--name-template=eu.prod"), "no dot");
+        assertRefused(helm("template", SECURED, "--name-template=1st"), "begin with a letter");
+    }
+
+    /** Helm forgets all earlier values when an upgrade sets one without --reuse-values. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                SECURED + "|tls.secret=tls|adminPassword.secret",
+                "tls.secret=tls|brokers=3|tls.secret",
+                SECURED + ",tls.subject=CN=own|" + SECURED + "|User:CN=own",
+                "clusterDomain=example.org|brokers=3|clusterDomain",
+                FOREVER + "|brokers=3|log.retention.hours",
+                "broker.disks={1Ti,1Ti}|brokers=3|disk-1-release-name-broker-1",
+                "combined=true|brokers=3|without its volumes",
+                "brokers=3|combined=true|without its volumes"
+            })
+    void upgradeThatForgetsAVitalValueIsRefused(String earlier, String values, String reason) throws Exception {
+        pretendInstalled(earlier);
+        assertRefused(helm("template", values, "--is-upgrade"), reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "brokers=4|brokers=3|true",
+                POOLS + "11|pools[0].rack=a,pools[0].firstId=1,pools[0].brokers=3|true",
+                SECURED + "|" + SECURED + ",brokers=4,tls.secret=new,env[0].name=A|false",
+                SECURED + "|" + SECURED + ",tls.subject=CN=new,config.super\\.users=User:CN=tidemark|false",
+                FOREVER + "|config.log\\.retention\\.hours=168|false"
+            })
+    void harmlessUpgradeRunsTheHookOnlyIfItRemovesABroker(String earlier, String values, boolean hook)
+            throws Exception {
+        pretendInstalled(earlier);
+        Run run = helm("template", values, "--is-upgrade");
+        assertThat(run.status()).as(run.output()).isZero();
+        assertThat(run.output().contains("pre-upgrade")).isEqualTo(hook);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"brokers=6", "combined=true", "broker.disks={1Ti,1Ti}", POOLS + "11"})
+    void newInstallMustUseAllVolumesOfItsName(String earlier) throws Exception {
+        pretendInstalled(earlier);
+        writeItems("StatefulSet", List.of());
+        assertRefused(helm("template", "brokers=3"), "without its volumes");
+        assertThat(statefulSets(earlier)).isNotEmpty();
+        assertThat(statefulSets("brokers=3", "--name-template=other")).isNotEmpty();
+    }
+
+    private static void assertRefused(Run run, String reason) {
+        assertThat(run.status()).as("the exit status of Helm").isOne();
         assertThat(run.output()).contains(reason);
+    }
+
+    /** Switches to a copy of the chart whose lookups read files, with the StatefulSets and claims of these values. */
+    private void pretendInstalled(String values) throws Exception {
+        List<JsonNode> sets = statefulSets(values);
+        Path original = chart;
+        chart = folder.resolve("chart");
+        Files.createDirectories(chart.resolve("templates"));
+        try (Stream<Path> files = Files.walk(original)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.writeString(
+                        chart.resolve(original.relativize(file)),
+                        Files.readString(file)
+                                .replaceAll("lookup \\S+ (\\S+) \\S+ \"\"", "\\$.Files.Get $1 | fromYaml"));
+            }
+        }
+        List<Object> claims = new ArrayList<>();
+        for (JsonNode set : sets) {
+            int first = set.at("/spec/ordinals/start").asInt();
+            for (int id = first; id < first + set.at("/spec/replicas").asInt(); id++) {
+                for (String disk : set.at("/spec/volumeClaimTemplates").findValuesAsText("name")) {
+                    String name = disk + "-" + set.at("/metadata/name").asText() + "-" + id;
+                    claims.add(
+                            Map.of("metadata", Map.of("name", name, "labels", set.at("/spec/selector/matchLabels"))));
+                }
+            }
+        }
+        writeItems("StatefulSet", sets);
+        writeItems("PersistentVolumeClaim", claims);
+    }
+
+    /** Adds an object without labels, which belongs to another application. */
+    private void writeItems(String kind, List<?> own) throws Exception {
+        List<Object> items = new ArrayList<>(own);
+        items.add(Map.of("metadata", Map.of("name", "database-1")));
+        new YAMLMapper().writeValue(chart.resolve(kind).toFile(), Map.of("items", items));
+    }
+
+    private List<JsonNode> statefulSets(String values, String... more) throws Exception {
+        Run rendered = helm("template", values, more);
+        assertThat(rendered.status()).as(rendered.output()).isZero();
+        return new YAMLMapper()
+                .readerFor(JsonNode.class).<JsonNode>readValues(rendered.output()).readAll().stream()
+                        .filter(object -> object.path("kind").asText().equals("StatefulSet"))
+                        .toList();
     }
 
     /** Returns the checked settings of the first pod of each StatefulSet. */
     private List<ContainerSettings> settings(String values, String... more) throws Exception {
-        Run rendered = helm("template", values, more);
-        assertThat(rendered.status()).as(rendered.output()).isZero();
         List<ContainerSettings> all = new ArrayList<>();
-        for (JsonNode object : new YAMLMapper()
-                .readerFor(JsonNode.class)
-                .<JsonNode>readValues(rendered.output())
-                .readAll()) {
-            if (object.path("kind").asText().equals("StatefulSet")) {
-                Map<String, String> variables = variables(object);
-                ContainerSettings settings =
-                        ContainerSettings.read(variables, folder, Path.of("../config/standalone.properties"));
-                // Kafka's provider would read the variables of this process.
-                settings.values()
-                        .replaceAll((key, value) -> References.REFERENCE
-                                .matcher(value)
-                                .replaceAll(reference -> variables.get(reference.group(4))));
-                Path file = folder.resolve("node.properties");
-                SecretFile.write(file, settings.values());
-                StartCheck.before(
-                        file, new StraySecurity(variables, Map.of(), Optional.of(folder)), settings.problems());
-                all.add(settings);
-            }
+        for (JsonNode set : statefulSets(values, more)) {
+            Map<String, String> variables = variables(set);
+            ContainerSettings settings =
+                    ContainerSettings.read(variables, folder, Path.of("../config/standalone.properties"));
+            // Kafka's provider would read the variables of this process.
+            settings.values()
+                    .replaceAll((key, value) -> References.REFERENCE
+                            .matcher(value)
+                            .replaceAll(reference -> variables.get(reference.group(4))));
+            Path file = folder.resolve("node.properties");
+            SecretFile.write(file, settings.values());
+            StartCheck.before(file, new StraySecurity(variables, Map.of(), Optional.of(folder)), settings.problems());
+            all.add(settings);
         }
         assertThat(all).isNotEmpty();
         return all;
@@ -130,10 +235,7 @@ class HelmChartTest {
     private Run helm(String command, String values, String... more) throws Exception {
         TestSoftware.require(TestSoftware.HELM);
         List<String> words = new ArrayList<>(List.of(
-                TestSoftware.CACHE + "/helm/bin/helm",
-                command,
-                "../config/helm/tidemark",
-                "--set=image=tidemark," + values));
+                TestSoftware.CACHE + "/helm/bin/helm", command, chart.toString(), "--set=image=tidemark," + values));
         words.addAll(List.of(more));
         return ProcessCluster.run(words, Map.of("KUBECONFIG", folder + "/none"), folder, 60);
     }

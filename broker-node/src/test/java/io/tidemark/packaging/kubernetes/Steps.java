@@ -110,6 +110,11 @@ final class Steps {
                 cluster.run("helm uninstall prod");
                 Awaitility.await("no pods")
                         .until(() -> cluster.get(PODS).path("items").isEmpty());
+                assertThat(cluster.attempt(
+                                        "helm install prod --set image=" + cluster.image + ",combined=" + !combined,
+                                        chart)
+                                .output())
+                        .contains("without its volumes");
                 install();
             }
         }

@@ -1,0 +1,43 @@
+{{- /*
+Refuses values that would harm the existing cluster. Mostly they lack something by accident: Helm forgets the earlier
+values at an uninstall, and at an upgrade that sets one without --reuse-values.
+*/}}
+{{- $own := printf "{%s}" (include "tidemark.labels" .) | fromYaml }}
+{{- $sets := dict }}{{ $ids := list }}{{ $claims := list }}
+{{- range $set := include "tidemark.sets" . | fromYamlArray }}
+{{- $_ := set $sets .name . }}
+{{- range $id := untilStep (int .first) (add .first .count | int) 1 }}
+{{- $ids = append $ids $id }}
+{{- range $i, $_ := (get $.Values $set.component).disks }}{{ $claims = append $claims (printf "disk-%d-%s-%d" $i $set.name $id) }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{- /* An upgrade may leave the claims of a removed broker, because the hook checks that it is empty. */}}
+{{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+{{- $labels := dig "metadata" "labels" dict . }}{{ $claim := .metadata.name }}{{ $id := splitList "-" $claim | last | atoi }}
+{{- if and (deepEqual $labels (merge dict $own $labels)) (not (has $claim $claims)) (or $.Release.IsInstall (has $id $ids)) }}
+{{- fail (printf "the cluster would start without its volumes, such as %s. Repeat the earlier values of brokers, combined, pools and disks; delete the claim only if its broker is retired or its disk drained" $claim) }}
+{{- end }}
+{{- end }}
+
+{{- range $running := (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- with get $sets .metadata.name }}
+{{- $old := dict }}{{ $new := dict }}
+{{- range (first $running.spec.template.spec.containers).env }}{{ $_ := set $old .name (get . "value") }}{{ end }}
+{{- range concat (include "tidemark.variables" (list $ .) | fromYamlArray) $.Values.env }}{{ $_ := set $new .name (get . "value") }}{{ end }}
+{{- range $variable, $change := dict "KAFKA_HEALTH_SSL" "add or remove tls.secret" "KAFKA_AUTHORIZER_CLASS_NAME" "add or remove adminPassword.secret" "KAFKA_CONTROLLER_QUORUM_VOTERS" "change clusterDomain" }}
+{{- if ne (get $old $variable) (get $new $variable) }}
+{{- fail (printf "an upgrade cannot %s; repeat your values, or use --reuse-values" $change) }}
+{{- end }}
+{{- end }}
+{{- $nodes := get $old "KAFKA_SUPER_USERS" | trimPrefix "User:admin;" | splitList ";" | first }}
+{{- if and $.Values.adminPassword.secret (not (get $new "KAFKA_SUPER_USERS" | splitList ";" | has $nodes)) }}
+{{- fail (printf "the running nodes would lose their rights; keep tls.subject, or add %s to super.users in config" $nodes) }}
+{{- end }}
+{{- range $variable, $_ := $old }}
+{{- if and (regexMatch "^KAFKA_LOG_(RETENTION_(HOURS|MINUTES|MS)|CLEANUP_POLICY)$" $variable) (not (hasKey $new $variable)) }}
+{{- fail (printf "%s would return to its default, which can delete records; set it in config, or use --reuse-values" (trimPrefix "KAFKA_" $variable | lower | replace "_" ".")) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
