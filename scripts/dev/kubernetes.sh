@@ -5,7 +5,7 @@
 # usage: scripts/dev/kubernetes.sh [--image FILE] [--combined] [STEP]...
 #        scripts/dev/kubernetes.sh [--image FILE] --bare
 #
-#   --image FILE  takes this archive of "dist.sh --image", and builds none
+#   --image FILE  takes this archive of "dist.sh --image"; otherwise it keeps one current in broker-node/target/image
 #   --combined    installs three plain nodes with both roles, in place of six with TLS and logins
 #   --bare        starts only Kubernetes, until Ctrl-C, and prints how to reach it
 #

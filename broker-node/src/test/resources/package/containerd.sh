@@ -53,6 +53,8 @@ printf '%s\n' 'version = 2' 'disabled_plugins = ["io.containerd.grpc.v1.cri", "i
 containerd --config containerd.toml --root "$PWD/store" --address "$CONTAINERD_ADDRESS" >containerd.log 2>&1 &
 await ctr version
 ctr images import "$1"
+# The kernel would write the unpacked image half a minute later, and the controllers' syncs would wait behind it.
+sync --file-system .
 image=$(ctr images list --quiet | grep '^localhost/tidemark:')
 
 echo "== three nodes, which read their limits"

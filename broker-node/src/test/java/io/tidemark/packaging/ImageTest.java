@@ -39,6 +39,6 @@ class ImageTest {
                             .toList());
         }
 
-        Packages.test(folder, Packages.NAMESPACES, "containerd.sh", Packages.image(folder));
+        Packages.test(folder, Packages.NAMESPACES, "containerd.sh", Packages.image());
     }
 }

@@ -2,9 +2,13 @@ package io.tidemark.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
 import io.tidemark.broker.TestSoftware;
 import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.app.ProcessCluster.Run;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,11 +33,42 @@ public final class Packages {
         return out;
     }
 
-    /** Builds the OCI archive in that folder, without a registry. */
-    public static Path image(Path folder) throws Exception {
+    /**
+     * Returns the OCI archive, which is built without a registry. That takes minutes, so the tests share it until a jar,
+     * script or configuration file changes.
+     */
+    public static Path image() throws Exception {
         TestSoftware.require(TestSoftware.IMAGES);
-        return pack(
-                folder.resolve("image.tar"), "--image", "--base", debian(folder).toString());
+        Path folder = Files.createDirectories(Path.of("target/image").toAbsolutePath());
+        Path image = folder.resolve("image.tar");
+        Path stamp = folder.resolve("inputs");
+        String inputs = inputsOfImage();
+        if (!Files.exists(image)
+                || !Files.exists(stamp)
+                || !Files.readString(stamp).equals(inputs)) {
+            System.out.println("building " + image);
+            Files.deleteIfExists(stamp);
+            pack(image, "--image", "--base", debian(folder).toString());
+            Files.writeString(stamp, inputs);
+        }
+        return image;
+    }
+
+    /** Returns the checksums of the files that decide how the image behaves. */
+    private static String inputsOfImage() throws IOException {
+        List<Path> files = new ArrayList<>(List.of(Path.of("../Dockerfile")));
+        for (String folder :
+                List.of("../config", "../scripts", "../scripts/package", "../scripts/kafka-tools", "target/lib")) {
+            files.addAll(MoreFiles.listFiles(Path.of(folder)));
+        }
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of("target"), "*.jar")) {
+            jars.forEach(files::add);
+        }
+        StringBuilder sums = new StringBuilder();
+        for (Path file : files.stream().filter(Files::isRegularFile).sorted().toList()) {
+            sums.append(MoreFiles.asByteSource(file).hash(Hashing.crc32()) + " " + file + "\n");
+        }
+        return sums.toString();
     }
 
     /** Returns the root of a minimal Debian. Its containers have no network, so it has the Dockerfile's packages. */

@@ -83,9 +83,7 @@ public final class KubernetesMain implements Callable<Integer> {
         Path data = Files.createDirectory(run.resolve("data"));
         Files.createSymbolicLink(
                 run.resolve("image.tar"),
-                image == null
-                        ? Packages.image(data)
-                        : Path.of(System.getenv("PWD")).resolve(image));
+                image == null ? Packages.image() : Path.of(System.getenv("PWD")).resolve(image));
         List<String> command = new ArrayList<>(List.of(
                 "setpriv --pdeathsig KILL unshare --mount --net --pid --uts --ipc --fork --kill-child --mount-proc"
                         .split(" ")));
