@@ -106,6 +106,22 @@ class ManySeedsTest {
                         "between the renames");
     }
 
+    /** R2.41, R5.24: with crashes alone, with transactions, and with moves between disks. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, Simulation.TRANSACTIONS_FROM, Mix.DISKS_FROM})
+    void postponedEpochsLoseNothing(long kind) {
+        long first = kind + Simulation.LATE_EPOCHS_FROM;
+        Set<String> seen = new TreeSet<>();
+        for (long seed = first; seed < first + SEEDS_A_BLOCK / 4; seed++) {
+            Simulation simulation = errors.watch(seed);
+            assertThat(simulation.run(0).breach())
+                    .as("scripts/dev/sim.sh --seed %d", seed)
+                    .isNull();
+            seen.addAll(simulation.checks().care.seen);
+        }
+        assertThat(seen).contains("an epoch is postponed");
+    }
+
     /** D13, D14. */
     @Test
     void copiesTakeNoDiskPastItsReserve() {

@@ -488,10 +488,15 @@ final class ReplicaChecks {
         return registered == null || sim.machine(broker).hasLostSince(registered.incarnationId());
     }
 
-    /** R2.41, R5.24: the epoch in which a leader serves is in its checkpoint. */
+    /** R2.41, R5.24: the epoch in which a leader serves is in its checkpoint, or is postponed and has no batch. */
     private void epochStored(Process process, PartitionHost host, Replica replica) {
         List<EpochAndOffset> entries = replica.epochs().entries();
         if (entries.isEmpty()) {
+            return;
+        }
+        if (host.log().hasUnstoredEpoch()
+                && entries.get(entries.size() - 1).offset() == host.log().stagedEndOffset()) {
+            sim.checks().care.seen.add("an epoch is postponed");
             return;
         }
         int epoch = replica.state().leaderEpoch();

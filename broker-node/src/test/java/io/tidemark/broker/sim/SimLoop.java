@@ -27,6 +27,9 @@ final class SimLoop implements HostedLoop.Waker {
 
     void drive(PartitionLoop driven) {
         loop = driven;
+        if (sim.postponesEpochs()) {
+            driven.epochsPerTurn(chance.between(0, 1));
+        }
         driven.waker(this);
         wake();
     }

@@ -83,6 +83,9 @@ final class Simulation {
     /** From this seed on, runs with transactions have the usual length and all the usual clients, too. */
     static final long MIXED_FROM = 5_000_000_000L;
 
+    /** From this seed on within each billion, brokers store new leader epochs late, as in a large failover (R2.41). */
+    static final long LATE_EPOCHS_FROM = 900_000_000;
+
     /** How often a slow follower has left an ISR, and how often a slow leader has. */
     int slowFollowers;
 
@@ -198,6 +201,10 @@ final class Simulation {
 
     long wallMs() {
         return WALL_START_MS + queue.now() / 1000;
+    }
+
+    boolean postponesEpochs() {
+        return seed % 1_000_000_000 >= LATE_EPOCHS_FROM;
     }
 
     /** True for the short runs with transactions, which leave the checks of fetches (I14) to the other seeds. */

@@ -138,6 +138,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private volatile Thread thread;
     private long nextToken;
     private long roster;
+    private int epochsPerTurn = EPOCHS_PER_TURN;
     /** The leader epochs that have begun in this turn. */
     private int newEpochs;
     /** Number of cancelled timers in the queue. */
@@ -155,6 +156,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         this.clock = clock;
         this.ports = ports;
         this.now = clock.now();
+    }
+
+    /** Lowers {@link #EPOCHS_PER_TURN}, for simulated clusters, which have too few partitions to reach it. */
+    public void epochsPerTurn(int most) {
+        epochsPerTurn = most;
     }
 
     /** Must be called before the first turn. */
@@ -310,7 +316,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     @Override
     public boolean storesEpochAtOnce() {
-        return newEpochs++ < EPOCHS_PER_TURN;
+        return newEpochs++ < epochsPerTurn;
     }
 
     PartitionLines lines() {
