@@ -312,6 +312,7 @@ final class FetchCall {
         if (room != null && (more || left < BatchHeader.SIZE)) {
             room.full(partition, left);
         }
+        session.wasRead(partition, more && slice == null);
         if (more) {
             session.keepDirty(partition);
         }

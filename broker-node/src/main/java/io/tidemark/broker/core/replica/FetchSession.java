@@ -4,6 +4,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -61,6 +62,9 @@ public final class FetchSession {
 
         /** True while this partition is in {@link FetchSession#dirty}. */
         private boolean queued;
+
+        /** Its place among the partitions whose records were left out of a response; the lowest is read first. */
+        private long place = NOT_LEFT_OUT;
 
         /** Unlike the other fields, this one is used on the loop of the partition. */
         private volatile Object replica;
@@ -163,12 +167,15 @@ public final class FetchSession {
     /** An estimate of the heap that one partition takes, with its entries in the tables below. */
     static final int ROW_BYTES = 300;
 
+    private static final long NOT_LEFT_OUT = Long.MAX_VALUE;
+    private static final Comparator<Partition> BY_PLACE = Comparator.comparingLong(partition -> partition.place);
+
     private final int id;
     private final boolean follower;
     private final Map<Name, Partition> partitions = new HashMap<>();
     /** Partitions found so far, by the id that change notifications carry. */
     private final Map<PartitionId, Partition> found = new HashMap<>();
-    /** Partitions to read, longest waiting first: one that returned records goes behind the others (R4.24). */
+    /** Partitions to read, in the order of their changes. */
     private List<Partition> dirty = new ArrayList<>();
     /** Partitions whose last answer the reader has not acknowledged by naming them again. */
     private final Set<Partition> unread = new LinkedHashSet<>();
@@ -182,6 +189,9 @@ public final class FetchSession {
     private int mostRows;
 
     private long nameBytes;
+
+    /** The next {@link Partition#place}. */
+    private long nextPlace;
 
     public FetchSession(int id, boolean follower, long nowMs) {
         this.id = id;
@@ -334,10 +344,25 @@ public final class FetchSession {
     public List<Partition> takeDirty() {
         List<Partition> result = dirty;
         dirty = new ArrayList<>();
+        boolean anyLeftOut = false;
         for (int i = 0; i < result.size(); i++) {
             result.get(i).queued = false;
+            anyLeftOut |= result.get(i).place != NOT_LEFT_OUT;
+        }
+        if (anyLeftOut) {
+            result.sort(BY_PLACE);
         }
         return result;
+    }
+
+    /**
+     * Notes the outcome of a read. Only the first partition with records may exceed the limits of a response, so one with
+     * a large batch would starve behind a busy one unless it moves to the front (R4.24).
+     *
+     * @param leftOut true if the partition has records for the reader, and the read has returned none
+     */
+    public void wasRead(Partition partition, boolean leftOut) {
+        partition.place = leftOut ? Math.min(partition.place, nextPlace++) : NOT_LEFT_OUT;
     }
 
     private void markDirty(Partition partition) {

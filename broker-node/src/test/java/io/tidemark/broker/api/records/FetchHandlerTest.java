@@ -14,6 +14,8 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,8 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fetches of consumers and followers over real logs: the content and the time of the responses. */
 @Tag("core")
@@ -313,6 +317,47 @@ class FetchHandlerTest extends HandDrivenBroker {
                 .orElseThrow();
         assertThat(refused.partitionIndex()).isEqualTo(3);
         assertThat(refused.errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_ID.code());
+    }
+
+    /** Only the first partition of a response may exceed its limit, as the batches of a throttled replica often do. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void r4_24_partitionsWithOversizedBatchesAreServedInTurn(boolean follower) {
+        if (follower) {
+            quorum.register(2, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", 2));
+        }
+        quorum.submit(new QuorumCommand.CreateTopics(
+                List.of(new QuorumCommand.NewTopic("t", 3, follower ? 2 : 1, List.of(), Map.of())), false, "test"));
+        publisher.publish(quorum.get());
+        settle();
+        TopicState topic = quorum.get().topic("t");
+        for (int batch = 0; batch < 18; batch++) {
+            send(topic, batch % 3);
+        }
+        settle();
+        List<Integer> served = new ArrayList<>();
+        List<Integer> moved = List.of(0, 1, 2);
+        FetchMetadata session = FetchMetadata.INITIAL;
+
+        for (int epoch = 1; epoch <= 6; epoch++) {
+            Map<TopicPartition, FetchRequest.PartitionData> rows = new LinkedHashMap<>();
+            for (int partition : moved) {
+                long offset = Collections.frequency(served, partition);
+                rows.put(
+                        new TopicPartition("t", partition),
+                        new FetchRequest.PartitionData(KafkaIds.uuid(topic.id()), offset, 0, 1, Optional.of(0)));
+            }
+            FakeCall call = follower ? follow(session, rows) : fetch(session, FOR_EVER_MS, rows);
+            settle();
+            moved = response(call).data().responses().get(0).partitions().stream()
+                    .filter(row -> row.records().sizeInBytes() > 0)
+                    .map(FetchResponseData.PartitionData::partitionIndex)
+                    .toList();
+            served.addAll(moved);
+            session = new FetchMetadata(session(call), epoch);
+        }
+
+        assertThat(served).containsExactly(0, 1, 2, 0, 1, 2);
     }
 
     /** Creates a topic that broker 2 follows. */
