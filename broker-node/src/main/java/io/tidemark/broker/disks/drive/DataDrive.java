@@ -5,6 +5,7 @@ import io.tidemark.broker.storage.directory.CopyAccounts;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.SpareFolder;
+import io.tidemark.broker.storage.disk.DescriptorShortage;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
@@ -46,6 +47,12 @@ public class DataDrive extends DriveLifecycle<OpenDirectory> {
     private final LogDirectory.Workers workers;
     /** True if a directory that is opened again must get its {@link DiskReserve} file back. */
     private volatile boolean keepsReserve;
+
+    /** {@link DescriptorShortage#pauses} at the last {@link #watch}. Only that thread uses this and the next field. */
+    private long seenPauses;
+
+    /** The calls of {@link #watch} since a thread last waited for a file descriptor. */
+    private long looksSinceShortage;
 
     DataDrive(DrivePorts ports, Path path, Pools pools, CopyAccounts copies, Supplier<OpenDirectory> openings) {
         super(
@@ -130,10 +137,18 @@ public class DataDrive extends DriveLifecycle<OpenDirectory> {
     void watch() {
         OpenDirectory use = open();
         long timeoutMs = ports.config().failureTimeoutMs();
-        if (!use.guard.stuckFor(looks(timeoutMs)).isEmpty()) {
+        long pauses = DescriptorShortage.pauses();
+        looksSinceShortage = pauses == seenPauses ? looksSinceShortage + 1 : 0;
+        seenPauses = pauses;
+        if (!use.guard.stuckFor(looks(timeoutMs)).isEmpty() && !lackedDescriptors()) {
             fail(use, new IOException("a call has taken " + timeoutMs + " ms (" + DiskConfig.FAILURE_TIMEOUT + ")"));
         }
         closeIfIdle();
+    }
+
+    /** True if the process ran out of descriptors within the failure timeout. A long call then proves no fault (R10.10). */
+    boolean lackedDescriptors() {
+        return looksSinceShortage < looks(ports.config().failureTimeoutMs());
     }
 
     /** Returns the threads whose call had lasted that long at the last {@link #watch}. */

@@ -39,6 +39,7 @@ public final class HangingLoops {
     /** Call this after each {@link SeveralDrives#watch}. */
     public void look() {
         holdingALoopFor(ports.config().failureTimeoutMs())
+                .filter(path -> drives.stream().noneMatch(DataDrive::lackedDescriptors))
                 .ifPresent(path -> ports.fatal()
                         .accept("an event loop hangs in the data directory " + path + " for "
                                 + DiskConfig.FAILURE_TIMEOUT));
