@@ -322,6 +322,10 @@ jvm_options() {
   # need not be compiled again whenever the load changes.
   [[ $1 == controller ]] \
     || JVM_OPTIONS=(-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:PerMethodTrapLimit=0 -XX:PerBytecodeTrapLimit=0)
+  # Code leaves the interpreter three times sooner than by default, and reaches the optimizing compiler three times later.
+  # A node that has just started then has more of the processor for its clients.
+  JVM_OPTIONS+=(-XX:Tier3InvocationThreshold=60 -XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier3LoadFeedback=100
+    -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=40000)
   # Before Java 25 a thread updates the figures of jstat, by default twenty times a second.
   [[ $JAVA_MAJOR -ge 25 ]] || JVM_OPTIONS+=(-XX:PerfDataSamplingInterval=1000)
   # Older Java also stops all threads once a second to tidy compiled calls. The event loops then wait until every thread
