@@ -14,12 +14,12 @@
 # Works; those from fresh to wide share a cluster, in this order:
 #   start       format and cold start of six processes until the first acked write
 #   fresh       latency on nodes that have just started
-#   everyday everyday-zstd everyday-lz4   a producer with Kafka's defaults, JSON of 330 B, 48 partitions: CPU per GB
-#   steady      5,000 such records a second, which three groups read: CPU
 #   throughput  acks=all, RF 3, 6 partitions: 1000 B, then 100 B; CPU seconds of all six servers per GB acked
 #   latency     1,000 records a second, linger 0: p50, p99, p99.9
 #   consume     one consumer by assignment, warm; CPU of the brokers     (needs throughput)
 #   memory      resident, after the works above
+#   everyday everyday-zstd everyday-lz4   a producer with Kafka's defaults, JSON of 330 B, 48 partitions: CPU per GB
+#   steady      5,000 such records a second, which three groups read: CPU
 #   wide        throughput with 600 partitions
 #   kill pause term   kill -9, SIGSTOP, SIGTERM of a partition's leader: longest time without an ack; lost, duplicated
 #   controller  kill -9 of the active controller: longest time without a new topic
@@ -82,7 +82,7 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 
-WORKS=(start fresh everyday everyday-zstd everyday-lz4 steady throughput latency consume memory kill pause term controller partitions idle
+WORKS=(start fresh throughput latency consume memory everyday everyday-zstd everyday-lz4 steady kill pause term controller partitions idle
   large large-stop huge huge-kill connections restart storage
   slow sync compressed wide roll fill tx-latency tx-producers tx-load tx-read tx-coordinator
   queue queue-crowd queue-held queue-kill queue-first
@@ -480,7 +480,7 @@ for ((round = 1; round <= rounds; round++)); do
   done
   ! is_wanted bare || { mkdir -p "$work/bare"; measure bare bare; rm -rf "$work/bare"; }
   for target in "${targets[@]}"; do
-    session "$round" "$target" fresh everyday everyday-zstd everyday-lz4 steady throughput latency consume memory wide
+    session "$round" "$target" fresh throughput latency consume memory everyday everyday-zstd everyday-lz4 steady wide
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" partitions idle

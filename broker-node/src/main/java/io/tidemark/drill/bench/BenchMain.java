@@ -27,6 +27,7 @@ public final class BenchMain implements Callable<Integer> {
     private static final int IDLE_SECONDS = 20;
     private static final String TOPIC_1000 = "bench-1000";
     private static final String TOPIC_100 = "bench-100";
+    private static final String TOPIC_LATENCY = "bench-latency";
     private static final String CONTROLLER = "controller-101";
 
     @Option(names = "--target", required = true, description = "name for the figures")
@@ -114,13 +115,13 @@ public final class BenchMain implements Callable<Integer> {
 
     private void run(String work) {
         switch (work) {
-            case "everyday" -> add(Figure.EVERYDAY, Figure.EVERYDAY_CPU, everyday(work, "none", warmUpGb / 2));
-            case "everyday-zstd" -> add(Figure.ZSTD, Figure.ZSTD_CPU, everyday(work, "zstd", warmUpGb / 10));
-            case "everyday-lz4" -> add(Figure.LZ4, Figure.LZ4_CPU, everyday(work, "lz4", warmUpGb / 10));
-            case "steady" -> figures.add(Figure.STEADY_CPU, new Everyday(bootstrap, servers).steady(work, seconds));
+            case "everyday" -> add(Figure.EVERYDAY, Figure.EVERYDAY_CPU, everyday("none", warmUpGb / 4));
+            case "everyday-zstd" -> add(Figure.ZSTD, Figure.ZSTD_CPU, everyday("zstd", warmUpGb / 10));
+            case "everyday-lz4" -> add(Figure.LZ4, Figure.LZ4_CPU, everyday("lz4", warmUpGb / 10));
+            case "steady" -> figures.add(Figure.STEADY_CPU, new Everyday(bootstrap, servers).steady(seconds));
             case "fresh" -> {
-                writer(work, PARTITIONS);
-                double[] sorted = new Latency(bootstrap).run(work, 1, seconds);
+                writer(TOPIC_LATENCY, PARTITIONS);
+                double[] sorted = new Latency(bootstrap).run(TOPIC_LATENCY, 1, seconds);
                 figures.add(Figure.FRESH_P99, Latency.percentile(sorted, 99));
                 figures.add(Figure.FRESH_P999, Latency.percentile(sorted, 99.9));
             }
@@ -181,14 +182,11 @@ public final class BenchMain implements Callable<Integer> {
                         Figure.COMPRESSED,
                         Figure.COMPRESSED_CPU,
                         writer(work, PARTITIONS).compressed(work, bytes(warmUpGb / 10), bytes(measuredGb)));
-            case "wide" -> {
-                // An idempotent producer at full speed can get stuck on a partition whose leader is not ready.
-                new ManyPartitions(bootstrap).run(work, WIDE_PARTITIONS);
+            case "wide" ->
                 add(
                         Figure.WIDE,
                         Figure.WIDE_CPU,
                         writer(work, WIDE_PARTITIONS).run(work, 1000, bytes(warmUpGb / 10), bytes(measuredGb)));
-            }
             case "tx-latency" -> new SmallTransactions(bootstrap, servers, seconds).latency(figures);
             case "tx-producers" -> new SmallTransactions(bootstrap, servers, seconds).manyProducers(figures);
             case "tx-load" ->
@@ -244,9 +242,7 @@ public final class BenchMain implements Callable<Integer> {
     }
 
     private Throughput writer(String topic, int partitions) {
-        try (Topics topics = new Topics(bootstrap)) {
-            topics.createReplicated(topic, partitions);
-        }
+        new ManyPartitions(bootstrap).prepare(topic, partitions);
         return new Throughput(bootstrap, servers);
     }
 
@@ -256,10 +252,8 @@ public final class BenchMain implements Callable<Integer> {
     }
 
     private void throughput(String topic, int recordSize, double share, Figure cpu) {
-        // The work "everyday" has filled the page cache, and has had most of the code compiled.
-        double warmGb = works.contains("everyday") ? warmUpGb / 4 : warmUpGb;
         Throughput.Outcome outcome =
-                writer(topic, PARTITIONS).run(topic, recordSize, bytes(warmGb * share), bytes(measuredGb * share));
+                writer(topic, PARTITIONS).run(topic, recordSize, bytes(warmUpGb * share), bytes(measuredGb * share));
         if (cpu == Figure.CPU_1000) {
             figures.add(Figure.THROUGHPUT_1000, outcome.megabytesPerSecond());
         } else {
@@ -270,11 +264,11 @@ public final class BenchMain implements Callable<Integer> {
 
     private void latency() {
         try (Topics topics = new Topics(bootstrap)) {
-            topics.createReplicated("bench-latency", PARTITIONS);
+            topics.createReplicated(TOPIC_LATENCY, PARTITIONS);
         }
         double cpuBefore = servers.cpuSeconds();
         long start = System.nanoTime();
-        double[] sorted = new Latency(bootstrap).run("bench-latency", Math.max(5, seconds / 3), seconds);
+        double[] sorted = new Latency(bootstrap).run(TOPIC_LATENCY, Math.max(5, seconds / 3), seconds);
         double elapsed = (System.nanoTime() - start) / 1e9;
         figures.add(Figure.LATENCY_P50, Latency.percentile(sorted, 50));
         figures.add(Figure.LATENCY_P99, Latency.percentile(sorted, 99));
@@ -312,8 +306,8 @@ public final class BenchMain implements Callable<Integer> {
         }
     }
 
-    private Throughput.Outcome everyday(String topic, String compression, double warmGb) {
-        return new Everyday(bootstrap, servers).fullSpeed(topic, compression, bytes(warmGb), bytes(measuredGb));
+    private Throughput.Outcome everyday(String compression, double warmGb) {
+        return new Everyday(bootstrap, servers).fullSpeed(compression, bytes(warmGb), bytes(measuredGb));
     }
 
     private void selfCheck() {

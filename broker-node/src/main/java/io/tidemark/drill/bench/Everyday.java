@@ -1,6 +1,7 @@
 package io.tidemark.drill.bench;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.drill.Servers;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -26,28 +28,31 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * them over many partitions. Its batches are small, so it shows the cost of a request more than that of a byte.
  */
 record Everyday(String bootstrap, Servers servers) {
+    /** All works share it, because idle partitions make each request of Kafka dearer. */
+    private static final String TOPIC = "everyday";
+
     private static final int PARTITIONS = 48;
     private static final int VALUE_BYTES = 330;
     private static final int STEADY_RATE = 5_000;
     private static final int GROUPS = 3;
 
     /** Writes at full speed, and measures the second amount of bytes. */
-    Throughput.Outcome fullSpeed(String topic, String compression, long warmUp, long measured) {
-        new ManyPartitions(bootstrap).run(topic, PARTITIONS);
-        return new Throughput(bootstrap, servers).run(settings(compression), orders(topic), warmUp, measured);
+    Throughput.Outcome fullSpeed(String compression, long warmUp, long measured) {
+        new ManyPartitions(bootstrap).prepare(TOPIC, PARTITIONS);
+        return new Throughput(bootstrap, servers).run(settings(compression), orders(), warmUp, measured);
     }
 
     /** Returns the CPU of all servers in percent of a core, in the second of two such periods. */
-    double steady(String topic, int seconds) {
-        new ManyPartitions(bootstrap).run(topic, PARTITIONS);
-        List<ProducerRecord<byte[], byte[]>> orders = orders(topic);
+    double steady(int seconds) {
+        new ManyPartitions(bootstrap).prepare(TOPIC, PARTITIONS);
+        List<ProducerRecord<byte[], byte[]>> orders = orders();
         long records = (long) seconds * STEADY_RATE;
         ExecutorService threads = Executors.newFixedThreadPool(GROUPS);
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(settings("none"), new ByteArraySerializer(), new ByteArraySerializer())) {
             List<CompletableFuture<Void>> groups = IntStream.range(0, GROUPS)
-                    .mapToObj(group -> CompletableFuture.runAsync(
-                            () -> read(topic, "group-" + group, PARTITIONS + 2 * records), threads))
+                    .mapToObj(group -> atTheEnd("group-" + group))
+                    .map(consumer -> CompletableFuture.runAsync(() -> read(consumer, 2 * records), threads))
                     .toList();
             RateLimiter pace = RateLimiter.create(STEADY_RATE);
             LongPredicate paced = sent -> {
@@ -66,12 +71,20 @@ record Everyday(String bootstrap, Servers servers) {
         }
     }
 
-    private void read(String topic, String group, long records) {
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", bootstrap, "group.id", group, "auto.offset.reset", "earliest"),
+    /** Returns a consumer whose group has skipped the records of the earlier works. */
+    private KafkaConsumer<byte[], byte[]> atTheEnd(String group) {
+        KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", bootstrap, "group.id", group),
                 new ByteArrayDeserializer(),
-                new ByteArrayDeserializer())) {
-            consumer.subscribe(List.of(topic));
+                new ByteArrayDeserializer());
+        consumer.commitSync(Maps.transformValues(
+                consumer.endOffsets(Consuming.partitions(TOPIC, PARTITIONS)), OffsetAndMetadata::new));
+        return consumer;
+    }
+
+    private static void read(KafkaConsumer<byte[], byte[]> consumer, long records) {
+        try (consumer) {
+            consumer.subscribe(List.of(TOPIC));
             Consuming.read(consumer, List.of(), records);
         }
     }
@@ -81,7 +94,7 @@ record Everyday(String bootstrap, Servers servers) {
     }
 
     /** Returns so many different records that no batch has one twice, which would flatter the compression. */
-    private static List<ProducerRecord<byte[], byte[]>> orders(String topic) {
+    private static List<ProducerRecord<byte[], byte[]>> orders() {
         Random random = new Random(1);
         List<ProducerRecord<byte[], byte[]>> orders = new ArrayList<>();
         for (int i = 0; i < 50_000; i++) {
@@ -104,7 +117,7 @@ record Everyday(String bootstrap, Servers servers) {
                     random.nextLong());
             String value = Strings.padEnd(start, VALUE_BYTES, ' ').substring(0, VALUE_BYTES - 2) + "\"}";
             orders.add(new ProducerRecord<>(
-                    topic, customer.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8)));
+                    TOPIC, customer.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8)));
         }
         return orders;
     }

@@ -37,6 +37,19 @@ final class ManyPartitions {
         }
     }
 
+    /**
+     * Creates the topic unless it exists, and returns when each partition has taken a record. An idempotent producer at
+     * full speed can get stuck on a partition whose leader is not ready.
+     */
+    void prepare(String topic, int partitions) {
+        try (Topics topics = new Topics(bootstrap);
+                KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
+                        Throughput.settings(bootstrap), new ByteArraySerializer(), new ByteArraySerializer())) {
+            topics.createReplicated(topic, partitions);
+            write(producer, topic, partitions);
+        }
+    }
+
     /** Writes one record to each partition, and waits for all acknowledgements. */
     static void write(KafkaProducer<byte[], byte[]> producer, String topic, int partitions) {
         AtomicReference<Exception> failure = new AtomicReference<>();
