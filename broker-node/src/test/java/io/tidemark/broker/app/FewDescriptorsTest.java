@@ -3,7 +3,10 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.Closer;
 import io.tidemark.broker.TestSoftware;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -28,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker in a process of its own serves more partitions than it may open files (R10.10). */
+/** Nodes in processes of their own have more partitions or callers than they may open files (R10.10). */
 @Tag("long")
 class FewDescriptorsTest {
     private static final int LIMIT = 400;
@@ -75,6 +79,32 @@ class FewDescriptorsTest {
             cluster.succeeds("kill 1");
             upWithFewDescriptors(cluster);
             readAll(cluster);
+        }
+    }
+
+    @Test
+    void connectionsThatWereLeftOpenNeitherExhaustAControllerNorLockNodesOut() throws Exception {
+        TestSoftware.require(TestSoftware.PRLIMIT);
+        try (ProcessCluster cluster = ProcessCluster.unformatted(data);
+                Closer sockets = Closer.create()) {
+            cluster.succeeds("format");
+            upWithFewDescriptors(cluster);
+            List<Integer> ports = Pattern.compile("(?m)^\\d+ +controller +\\S+ +(\\d+)")
+                    .matcher(Files.readString(cluster.inventory))
+                    .results()
+                    .map(line -> Integer.valueOf(line.group(1)))
+                    .toList();
+            assertThat(ports).isNotEmpty();
+            for (int port : ports) {
+                Socket oldest = sockets.register(new Socket(InetAddress.getLoopbackAddress(), port));
+                for (int i = 0; i < LIMIT; i++) {
+                    sockets.register(new Socket(InetAddress.getLoopbackAddress(), port));
+                }
+                oldest.setSoTimeout(20_000);
+                assertThat(oldest.getInputStream().read()).isEqualTo(-1);
+            }
+            cluster.succeeds("kill 1");
+            upWithFewDescriptors(cluster);
         }
     }
 

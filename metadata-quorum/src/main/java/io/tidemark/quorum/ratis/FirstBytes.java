@@ -16,6 +16,7 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
  */
 final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final InternalProtocolNegotiator.ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
+    private final ConnectionLimit connections = new ConnectionLimit();
     private final FramedQueries frames;
 
     FirstBytes(FramedQueries frames) {
@@ -27,6 +28,11 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
         frames.accept(grpc);
         return new ChannelInboundHandlerAdapter() {
             private Object start;
+
+            @Override
+            public void handlerAdded(ChannelHandlerContext context) {
+                connections.admit(context.channel());
+            }
 
             @Override
             public void userEventTriggered(ChannelHandlerContext context, Object event) {

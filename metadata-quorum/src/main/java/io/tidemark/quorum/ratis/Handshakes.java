@@ -34,6 +34,7 @@ final class Handshakes implements InternalProtocolNegotiator.ProtocolNegotiator 
 
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
     private final Complaints complaints = new Complaints();
+    private final ConnectionLimit connections = new ConnectionLimit();
     private final FramedQueries frames;
 
     Handshakes(NodeIdentity identity, FramedQueries frames) {
@@ -55,6 +56,7 @@ final class Handshakes implements InternalProtocolNegotiator.ProtocolNegotiator 
             @Override
             public void handlerAdded(ChannelHandlerContext context) {
                 context.pipeline().addAfter(context.name(), null, negotiation);
+                connections.admit(context.channel());
             }
 
             /** The transport has added its TLS by the first bytes. A caller that sends none is not logged. */
