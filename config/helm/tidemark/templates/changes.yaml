@@ -3,7 +3,7 @@ Refuses values that would harm the existing cluster. Mostly they lack something 
 values at an uninstall, and at an upgrade that sets one without --reuse-values.
 */}}
 {{- $own := printf "{%s}" (include "tidemark.labels" .) | fromYaml }}
-{{- $sets := dict }}{{ $ids := list }}{{ $claims := list }}
+{{- $sets := dict }}{{ $ids := list }}{{ $claims := list }}{{ $hasVolumes := false }}
 {{- range $set := include "tidemark.sets" . | fromYamlArray }}
 {{- $_ := set $sets .name . }}
 {{- range $id := untilStep (int .first) (add .first .count | int) 1 }}
@@ -15,6 +15,7 @@ values at an uninstall, and at an upgrade that sets one without --reuse-values.
 {{- /* An upgrade may leave the claims of a removed broker, because the hook checks that it is empty. */}}
 {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
 {{- $labels := dig "metadata" "labels" dict . }}{{ $claim := .metadata.name }}{{ $id := splitList "-" $claim | last | atoi }}
+{{- $hasVolumes = or $hasVolumes (has $claim $claims) }}
 {{- if and (deepEqual $labels (merge dict $own $labels)) (not (has $claim $claims)) (or $.Release.IsInstall (has $id $ids)) }}
 {{- fail (printf "the cluster would start without its volumes, such as %s. Repeat the earlier values of brokers, combined, pools and disks; delete the claim only if its broker is retired or its disk drained" $claim) }}
 {{- end }}
@@ -34,10 +35,22 @@ values at an uninstall, and at an upgrade that sets one without --reuse-values.
 {{- if and $.Values.adminPassword.secret (not (get $new "KAFKA_SUPER_USERS" | splitList ";" | has $nodes)) }}
 {{- fail (printf "the running nodes would lose their rights; keep tls.subject, or add %s to super.users in config" $nodes) }}
 {{- end }}
-{{- range $variable, $_ := $old }}
-{{- if and (regexMatch "^KAFKA_LOG_(RETENTION_(HOURS|MINUTES|MS)|CLEANUP_POLICY)$" $variable) (not (hasKey $new $variable)) }}
-{{- fail (printf "%s would return to its default, which can delete records; set it in config, or use --reuse-values" (trimPrefix "KAFKA_" $variable | lower | replace "_" ".")) }}
 {{- end }}
 {{- end }}
+
+{{- /* This map outlives the release, like the volumes. It names the keys whose default would delete or expose records. */}}
+{{- $kept := print .Release.Name "-guarded" }}{{ $guarded := list }}
+{{- range concat (include "tidemark.variables" (list . (values $sets | first)) | fromYamlArray) .Values.env }}
+{{- if regexMatch "^KAFKA_(LOG_RETENTION_(HOURS|MINUTES|MS)|LOG_CLEANUP_POLICY|AUTHORIZER_CLASS_NAME)$" .name }}
+{{- $guarded = append $guarded (trimPrefix "KAFKA_" .name | lower | replace "_" ".") }}
 {{- end }}
 {{- end }}
+{{- range lookup "v1" "ConfigMap" .Release.Namespace $kept | dig "data" "keys" "" | splitList "," | compact }}
+{{- if and $hasVolumes (not (has . $guarded)) }}
+{{- fail (printf "%s would return to its default, which can delete or expose records. Repeat your earlier values; if you want the default, delete the ConfigMap %s first" (replace "authorizer.class.name" "adminPassword.secret" .) $kept) }}
+{{- end }}
+{{- end }}
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: {{ $kept }}, annotations: {helm.sh/resource-policy: keep}}
+data: {keys: {{ join "," $guarded | quote }}}

@@ -142,8 +142,21 @@ class HelmChartTest {
         pretendInstalled(earlier);
         writeItems("StatefulSet", List.of());
         assertRefused(helm("template", "brokers=3"), "without its volumes");
-        assertThat(statefulSets(earlier)).isNotEmpty();
-        assertThat(statefulSets("brokers=3", "--name-template=other")).isNotEmpty();
+        assertThat(objects("StatefulSet", earlier)).isNotEmpty();
+        assertThat(objects("StatefulSet", "brokers=3", "--name-template=other")).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {FOREVER + "|log.retention.hours", SECURED + "|adminPassword.secret"})
+    void newInstallMustProtectOldVolumesAsBefore(String earlier, String forgotten) throws Exception {
+        pretendInstalled(earlier);
+        writeItems("StatefulSet", List.of());
+        assertRefused(helm("template", "brokers=3"), forgotten);
+        assertThat(objects("StatefulSet", earlier)).isNotEmpty();
+        writeItems("PersistentVolumeClaim", List.of());
+        assertThat(objects("StatefulSet", "brokers=3")).isNotEmpty();
     }
 
     private static void assertRefused(Run run, String reason) {
@@ -151,9 +164,13 @@ class HelmChartTest {
         assertThat(run.output()).contains(reason);
     }
 
-    /** Switches to a copy of the chart whose lookups read files, with the StatefulSets and claims of these values. */
+    /** Switches to a copy of the chart whose lookups read files, with the objects of these values. */
     private void pretendInstalled(String values) throws Exception {
-        List<JsonNode> sets = statefulSets(values);
+        List<JsonNode> sets = objects("StatefulSet", values);
+        JsonNode guarded = objects("ConfigMap", values).stream()
+                .filter(map -> map.at("/metadata/annotations").has("helm.sh/resource-policy"))
+                .findFirst()
+                .orElseThrow();
         Path original = chart;
         chart = folder.resolve("chart");
         Files.createDirectories(chart.resolve("templates"));
@@ -162,7 +179,7 @@ class HelmChartTest {
                 Files.writeString(
                         chart.resolve(original.relativize(file)),
                         Files.readString(file)
-                                .replaceAll("lookup \\S+ (\\S+) \\S+ \"\"", "\\$.Files.Get $1 | fromYaml"));
+                                .replaceAll("lookup \\S+ (\\S+) \\S+ (\"\"|\\$\\w+)", "\\$.Files.Get $1 | fromYaml"));
             }
         }
         List<Object> claims = new ArrayList<>();
@@ -178,6 +195,7 @@ class HelmChartTest {
         }
         writeItems("StatefulSet", sets);
         writeItems("PersistentVolumeClaim", claims);
+        new YAMLMapper().writeValue(chart.resolve("ConfigMap").toFile(), guarded);
     }
 
     /** Adds an object without labels, which belongs to another application. */
@@ -187,19 +205,19 @@ class HelmChartTest {
         new YAMLMapper().writeValue(chart.resolve(kind).toFile(), Map.of("items", items));
     }
 
-    private List<JsonNode> statefulSets(String values, String... more) throws Exception {
+    private List<JsonNode> objects(String kind, String values, String... more) throws Exception {
         Run rendered = helm("template", values, more);
         assertThat(rendered.status()).as(rendered.output()).isZero();
         return new YAMLMapper()
                 .readerFor(JsonNode.class).<JsonNode>readValues(rendered.output()).readAll().stream()
-                        .filter(object -> object.path("kind").asText().equals("StatefulSet"))
+                        .filter(object -> object.path("kind").asText().equals(kind))
                         .toList();
     }
 
     /** Returns the checked settings of the first pod of each StatefulSet. */
     private List<ContainerSettings> settings(String values, String... more) throws Exception {
         List<ContainerSettings> all = new ArrayList<>();
-        for (JsonNode set : statefulSets(values, more)) {
+        for (JsonNode set : objects("StatefulSet", values, more)) {
             Map<String, String> variables = variables(set);
             ContainerSettings settings =
                     ContainerSettings.read(variables, folder, Path.of("../config/standalone.properties"));
