@@ -66,8 +66,10 @@ class AdmissionTest {
         return client;
     }
 
-    private static void isServed(RawClient client) throws IOException {
+    private void isServed(RawClient client) throws IOException {
         assertThat(client.call(PING)).isInstanceOf(ApiVersionsResponse.class);
+        // A loop notes the time of use after it has sent the response. The next client must not overtake that.
+        server.loops().forEach(loop -> loop.eventLoop().submit(() -> {}).syncUninterruptibly());
     }
 
     private static ConnectionSettings limits(int max, int maxPerAddress, int perSecond, long maxIdleMs) {
