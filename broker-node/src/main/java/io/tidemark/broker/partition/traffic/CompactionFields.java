@@ -16,7 +16,7 @@ public final class CompactionFields {
     /** From this version on, Fetch has tagged fields. */
     public static final short FIRST_VERSION = 12;
 
-    private static final int TAG = 100;
+    static final int TAG = 100;
     private static final int ANSWER_BYTES = 4 * Long.BYTES;
 
     private CompactionFields() {}
@@ -52,7 +52,7 @@ public final class CompactionFields {
     }
 
     /** A later version may append to a field. */
-    private static ByteBuffer find(List<RawTaggedField> fields, int leastBytes) {
+    static ByteBuffer find(List<RawTaggedField> fields, int leastBytes) {
         for (int i = 0; i < fields.size(); i++) {
             if (fields.get(i).tag() == TAG && fields.get(i).size() >= leastBytes) {
                 return ByteBuffer.wrap(fields.get(i).data());
