@@ -51,7 +51,15 @@ class ArchitectureTest {
 
     private static final JavaClasses MAIN = new ClassFileImporter()
             .withImportOption(NO_TESTS)
-            .importPackages("io.tidemark.broker", TOOLS, DRILL, CONSOLE, ALL + "cli", ALL + "junit");
+            .importPackages(
+                    "io.tidemark.broker",
+                    TOOLS,
+                    DRILL,
+                    CONSOLE,
+                    ALL + "cli",
+                    ALL + "junit",
+                    ALL + "store",
+                    ALL + "backup");
 
     /** Leaves out the name under which the first release started {@code FormatMain}. */
     private static final JavaClasses SHARED = new ClassFileImporter()
@@ -369,7 +377,8 @@ class ArchitectureTest {
 
     @Test
     void commandIsOnlyAClientAndTheTestLibraryNeedsOnlyJunit() {
-        usesBelow(ALL, "cli", "config", "model", "node", "tls").check(MAIN);
+        usesBelow(ALL, "cli", "config", "model", "node", "tls", "store", "backup")
+                .check(MAIN);
         onlyIn(ALL + "cli..", ALL + "cli..").check(MAIN);
         onlyIn(ALL + "junit..", ALL + "junit..").check(MAIN);
         onlyIn("org.junit..", ALL + "junit").check(MAIN);
@@ -390,6 +399,12 @@ class ArchitectureTest {
                 .allSatisfy(subject -> usesBelow(ALL + "cli.", subject.getRelativeName(), "common")
                         .check(MAIN));
         onlyIn(ALL + "cli", ALL + "cli").check(MAIN);
+    }
+
+    @Test
+    void storesStandAlone() {
+        usesBelow(ALL, "store").check(MAIN);
+        onlyIn("software.amazon..", ALL + "store").check(MAIN);
     }
 
     @Test

@@ -22,11 +22,12 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("core")
 class CitedRulesTest {
-    private static final Pattern NUMBER = Pattern.compile("\\b([RGTQ]\\d+\\.\\d+|TX\\d+|B\\d+|I\\d+|S\\d+)\\b");
+    private static final Pattern NUMBER = Pattern.compile("\\b([RGTQ]\\d+\\.\\d+|TX\\d+|[BHMW]\\d+|I\\d+|S\\d+)\\b");
     /** Test names may begin with their scenario or rule: "s6a_...", "r4_12_...", "b14_...". */
-    private static final Pattern TEST_NAME = Pattern.compile("void ((?:[srbt]|tx)\\d+(_\\d+)?)[a-z]?_");
+    private static final Pattern TEST_NAME = Pattern.compile("void ((?:[srbthmw]|tx)\\d+(_\\d+)?)[a-z]?_");
     /** RULES.md defines a number where it is in bold. */
-    private static final Pattern DEFINED = Pattern.compile("\\*\\*([RGTQ]\\d+\\.\\d+|TX\\d+|B\\d+|I\\d+|S\\d+)\\*\\*");
+    private static final Pattern DEFINED =
+            Pattern.compile("\\*\\*([RGTQ]\\d+\\.\\d+|TX\\d+|[BHMW]\\d+|I\\d+|S\\d+)\\*\\*");
 
     private static final Pattern SECURITY = Pattern.compile("\\b(U[1-8]\\.\\d+|X[12]?\\d)\\b");
 

@@ -1,0 +1,259 @@
+package io.tidemark.store;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.tidemark.store.StoreException.Kind;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * A store in a directory. A put writes a temporary file, syncs it, renames it and syncs the folder, so a crash leaves
+ * the whole file or none (H2). Only the owner can read files and folders. The directory itself may be a symbolic link,
+ * but a link below it is refused, because it could lead a write or a deletion elsewhere.
+ */
+final class DirectoryStore implements Store {
+    /** Begins the name of a temporary file. No legal name has a tilde. */
+    private static final String UNFINISHED = "~tidemark-";
+
+    /** The JDK copies a heap buffer through native memory of the same size, and keeps that for the thread. */
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    private final Path root;
+
+    private DirectoryStore(Path root) {
+        this.root = root;
+    }
+
+    static Store open(Path directory, boolean create) throws StoreException {
+        DirectoryStore store = new DirectoryStore(directory.toAbsolutePath());
+        try {
+            if (create) {
+                createFolder(store.root);
+            }
+            store.requireRoot();
+            return store;
+        } catch (IOException e) {
+            throw store.failure("open", "", e);
+        }
+    }
+
+    @Override
+    public String location() {
+        return root.toString();
+    }
+
+    @Override
+    public void put(String name, ByteBuffer content) throws StoreException {
+        try {
+            Path file = resolve(Names.file(name), true);
+            Path unfinished = file.resolveSibling(UNFINISHED + UUID.randomUUID());
+            try {
+                write(unfinished, content.slice());
+                Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(unfinished);
+            }
+            sync(file.getParent());
+        } catch (IOException e) {
+            throw failure("write", name, e);
+        }
+    }
+
+    private static void write(Path file, ByteBuffer content) throws IOException {
+        try (FileChannel channel = FileChannel.open(
+                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode("rw-------"))) {
+            int done = 0;
+            while (done < content.limit()) {
+                done += channel.write(chunk(content, done));
+            }
+            channel.force(true);
+        }
+    }
+
+    @Override
+    public ByteBuffer get(String name, long position, int length) throws StoreException {
+        try (FileChannel channel = FileChannel.open(resolve(Names.file(name), false), NOFOLLOW_LINKS)) {
+            ByteBuffer content = ByteBuffer.allocate((int) Math.max(0, Math.min(length, channel.size() - position)));
+            int done = 0;
+            while (done < content.limit()) {
+                int read = channel.read(chunk(content, done), position + done);
+                if (read < 0) {
+                    break;
+                }
+                done += read;
+            }
+            return content.limit(done);
+        } catch (NoSuchFileException e) {
+            throw StoreException.noFile(this, name);
+        } catch (IOException e) {
+            throw failure("read", name, e);
+        }
+    }
+
+    private static ByteBuffer chunk(ByteBuffer content, int from) {
+        return content.slice(from, Math.min(CHUNK_BYTES, content.limit() - from));
+    }
+
+    @Override
+    public List<Entry> list(String folder) throws StoreException {
+        List<Entry> files = filesBelow(Names.folder(folder));
+        files.removeIf(file -> !Names.isLegal(file.name()));
+        return files;
+    }
+
+    /** Includes files with illegal names, but enters no such folder: only root may read {@code lost+found}. */
+    private List<Entry> filesBelow(String folder) throws StoreException {
+        List<Entry> files = new ArrayList<>();
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(resolve(folder, false))) {
+            for (Path child : children) {
+                String name = folder + child.getFileName();
+                BasicFileAttributes found = attributes(child);
+                if (found != null && found.isRegularFile()) {
+                    files.add(new Entry(name, found.size()));
+                } else if (found != null && found.isDirectory() && Names.isLegal(name)) {
+                    files.addAll(filesBelow(name + "/"));
+                }
+            }
+            return files;
+        } catch (NoSuchFileException e) {
+            return files;
+        } catch (DirectoryIteratorException e) {
+            throw failure("list", folder, e.getCause());
+        } catch (IOException e) {
+            throw failure("list", folder, e);
+        }
+    }
+
+    @Override
+    public void delete(String name) throws StoreException {
+        remove(Names.file(name));
+    }
+
+    @Override
+    public void discardUnfinished() throws StoreException {
+        for (Entry file : filesBelow("")) {
+            if (file.name().startsWith(UNFINISHED, file.name().lastIndexOf('/') + 1)) {
+                remove(file.name());
+            }
+        }
+    }
+
+    /** Syncs each deletion, so that a power loss cannot undo one and keep a later one. */
+    private void remove(String name) throws StoreException {
+        try {
+            Path file = resolve(name, false);
+            if (Files.deleteIfExists(file)) {
+                sync(file.getParent());
+            }
+        } catch (IOException e) {
+            throw failure("delete", name, e);
+        }
+    }
+
+    /** Returns the path of a checked name, and refuses links, pipes and devices on the way. */
+    private Path resolve(String name, boolean createFolders) throws IOException {
+        requireRoot();
+        Path target = root.resolve(name);
+        Path path = root;
+        while (!path.equals(target)) {
+            path = path.resolve(target.getName(path.getNameCount()));
+            if (createFolders && !path.equals(target)) {
+                createFolder(path);
+            }
+            BasicFileAttributes found = attributes(path);
+            if (found != null && !found.isRegularFile() && !found.isDirectory()) {
+                throw new StoreException(
+                        Kind.INVALID,
+                        path + " is a symbolic link or a special file, which could lead out of " + root
+                                + ". Put the real file or folder in its place.");
+            }
+        }
+        return target;
+    }
+
+    /** Runs before each call, so that a directory that has vanished is not taken for an empty one. */
+    private void requireRoot() throws IOException {
+        if (Files.notExists(root)
+                || !Files.readAttributes(root, BasicFileAttributes.class).isDirectory()) {
+            throw noDirectory();
+        }
+    }
+
+    /** Returns null if nothing has that path. */
+    private static BasicFileAttributes attributes(Path path) throws IOException {
+        try {
+            return Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS);
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+
+    /** Holds a lock, so that no put returns before another thread has synced their new folder. */
+    private static synchronized void createFolder(Path folder) throws IOException {
+        try {
+            Files.createDirectory(folder, mode("rwx------"));
+            sync(folder.getParent());
+        } catch (FileAlreadyExistsException e) {
+            // The caller checks what it is.
+        }
+    }
+
+    private static void sync(Path folder) throws IOException {
+        try (FileChannel channel = FileChannel.open(folder)) {
+            channel.force(true);
+        }
+    }
+
+    private static FileAttribute<?> mode(String permissions) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    }
+
+    private StoreException noDirectory() {
+        return new StoreException(
+                Kind.NO_STORE, "There is no directory " + root + ". Check the path, mount its disk, or create it.");
+    }
+
+    /** Java reports most errors of the system only as text. */
+    StoreException failure(String verb, String name, IOException cause) {
+        if (cause instanceof StoreException explained) {
+            return explained;
+        }
+        String what = "Cannot " + verb + " " + root.resolve(name) + ": ";
+        String reason = cause.toString();
+        if (reason.contains("No space left") || reason.contains("uota exceeded")) {
+            return new StoreException(
+                    Kind.FULL,
+                    what + "the disk is full, or its quota is used up. Free room there, or enlarge it.",
+                    cause);
+        }
+        if (cause instanceof AccessDeniedException) {
+            return new StoreException(
+                    Kind.DENIED,
+                    what + "permission is denied. Run as the owner of the directory and its files.",
+                    cause);
+        }
+        if (reason.contains("Read-only file system")) {
+            return new StoreException(Kind.DENIED, what + "the disk is read-only. Mount it for writing.", cause);
+        }
+        return Files.notExists(root)
+                ? noDirectory()
+                : new StoreException(Kind.UNAVAILABLE, what + reason + ". Check the path and its disk.", cause);
+    }
+}

@@ -1,0 +1,73 @@
+package io.tidemark.store;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A directory or a part of a bucket that holds named files, such as those of backups. It offers only what every S3
+ * server does correctly: no conditional write, no order of a listing, and no time (H2).
+ *
+ * <p>A name is a relative path such as {@code packs/17.pack}; {@link #isName} has the rule. No name may also be the
+ * folder of another. All calls block, and several threads may call at once. A store has already retried passing errors
+ * when it throws. A put or delete that threw may still take effect.
+ */
+public interface Store extends AutoCloseable {
+    /** A file in a listing, with its whole name and its size in bytes. */
+    record Entry(String name, long size) {}
+
+    /** Opens a store that exists. The location is a path, {@code file:///path} or {@code s3://bucket/prefix}. */
+    static Store open(String location) throws StoreException {
+        return Locations.open(location, false);
+    }
+
+    /** Opens a store, and creates its directory if the parent exists. It never creates a bucket. */
+    static Store openOrCreate(String location) throws StoreException {
+        return Locations.open(location, true);
+    }
+
+    /**
+     * True if a file may have this name: up to 700 characters, in parts that slashes separate. A part has 1 to 255 ASCII
+     * letters, digits, dots, hyphens and underscores, and is neither "." nor "..".
+     */
+    static boolean isName(String name) {
+        return Names.isLegal(name);
+    }
+
+    /** Returns the path or URL of this store, for messages. */
+    String location();
+
+    /**
+     * Writes the remaining bytes of the buffer durably, and replaces a file of that name. No reader sees a part of the
+     * file. The buffer's position stays, and the caller may reuse the buffer afterwards.
+     */
+    void put(String name, ByteBuffer content) throws StoreException;
+
+    /**
+     * Reads {@code length} bytes from {@code position} into a new heap buffer. Returns fewer bytes, or none, only if the
+     * file ends before. The length must be positive.
+     */
+    ByteBuffer get(String name, long position, int length) throws StoreException;
+
+    /** Reads a whole file. */
+    default ByteBuffer get(String name) throws StoreException {
+        return get(name, 0, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Lists the files below a folder, at any depth and in any order. The folder ends with a slash, or is empty for the
+     * whole store. Files with illegal names are left out.
+     */
+    List<Entry> list(String folder) throws StoreException;
+
+    /** Deletes a file, if it exists. */
+    void delete(String name) throws StoreException;
+
+    /**
+     * Frees the room of puts whose process was killed; no listing shows them. A put that runs at the same time may fail,
+     * so only the sole writer calls this.
+     */
+    default void discardUnfinished() throws StoreException {}
+
+    @Override
+    default void close() {}
+}
