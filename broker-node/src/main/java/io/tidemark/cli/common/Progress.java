@@ -21,17 +21,40 @@ public final class Progress implements AutoCloseable {
         this.terminal = terminal;
         long began = System.nanoTime();
         if (wanted && terminal.showsProgress()) {
-            timer.schedule(
-                    new TimerTask() {
-                        @Override
-                        public void run() {
-                            show(state.get() + " (" + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began)
-                                    + " s)");
-                        }
-                    },
+            repeat(
                     1_000,
-                    250);
+                    250,
+                    () -> show(state.get() + " (" + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began) + " s)"));
         }
+    }
+
+    /** Shows the progress of work that can take hours. Without a terminal, as in a job's log, it prints whole lines. */
+    public static Progress ofLongWork(Terminal terminal, Supplier<String> state) {
+        Progress progress = new Progress(terminal, true, state);
+        if (!terminal.showsProgress()) {
+            progress.repeat(10_000, 30_000, () -> progress.note(state.get()));
+        }
+        return progress;
+    }
+
+    private void repeat(long firstMs, long everyMs, Runnable action) {
+        timer.schedule(
+                new TimerTask() {
+                    @Override
+                    public void run() {
+                        action.run();
+                    }
+                },
+                firstMs,
+                everyMs);
+    }
+
+    /** Prints a line that stays, above the progress line. */
+    public synchronized void note(String line) {
+        if (shown) {
+            terminal.err().print(ERASE);
+        }
+        terminal.note(line);
     }
 
     private synchronized void show(String line) {

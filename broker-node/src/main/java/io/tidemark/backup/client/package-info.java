@@ -1,0 +1,2 @@
+/** The connections over which backups and restores send their own requests to brokers. */
+package io.tidemark.backup.client;
