@@ -2,6 +2,7 @@ package io.tidemark.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.cli.backup.BackupCommands;
 import io.tidemark.cli.balance.Balance;
 import io.tidemark.cli.balance.Retire;
 import io.tidemark.cli.certificate.ControllerCertificates;
@@ -52,6 +53,8 @@ public final class CliMain implements Terminal.Owner {
             Retire.class,
             "disk",
             DiskCommands.class,
+            "backup",
+            BackupCommands.class,
             "certificates",
             ControllerCertificates.class);
 

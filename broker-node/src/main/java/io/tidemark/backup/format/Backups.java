@@ -1,0 +1,172 @@
+package io.tidemark.backup.format;
+
+import io.tidemark.model.PartitionId;
+import io.tidemark.store.Store;
+import io.tidemark.store.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * The backups in one store. It lists them, loads and writes their catalogs, and opens readers for their batches. All
+ * calls block. Only {@link #read} may be called by several threads.
+ */
+public final class Backups {
+    private final Store store;
+    /** Keeps the small heads by file name. Files never change, and a repeated backup would read thousands each time. */
+    private final Map<String, Head> heads = new HashMap<>();
+
+    public Backups(Store store) {
+        this.store = store;
+    }
+
+    public Store store() {
+        return store;
+    }
+
+    /** Lists all files of the store. */
+    public Listing files() throws IOException {
+        Listing files = new Listing(store.list(""));
+        heads.keySet().retainAll(new HashSet<>(files.catalogs().values()));
+        return files;
+    }
+
+    /** Returns the file name of each catalog by its id, oldest first. */
+    public NavigableMap<String, String> catalogs() throws IOException {
+        return new Listing(store.list(Listing.CATALOGS)).catalogs();
+    }
+
+    /**
+     * Returns the backups, oldest first and without partial catalogs. Fails if there is none.
+     *
+     * @param damaged receives the problem of each catalog that is left out because it cannot be read
+     */
+    public List<Summary> list(Consumer<String> damaged) throws IOException {
+        List<Summary> found = new ArrayList<>();
+        for (String file : catalogs().values()) {
+            try {
+                found.add(head(file).summary());
+            } catch (BackupException.Damaged e) {
+                damaged.accept(e.getMessage());
+            }
+        }
+        boolean begun = found.removeIf(Summary::partial);
+        if (found.isEmpty()) {
+            throw new BackupException(store.location()
+                    + (begun
+                            ? " has only an unfinished backup; 'tidemark backup create' continues it"
+                            : " has no readable backup; check the path, and that its disk is mounted"));
+        }
+        return found;
+    }
+
+    /** Returns the backup that has this id, or whose id begins with this number. */
+    public static Summary find(List<Summary> backups, String idOrNumber) throws BackupException {
+        return backups.stream()
+                .filter(backup ->
+                        backup.id().equals(idOrNumber) || backup.id().matches("0*" + Pattern.quote(idOrNumber) + "-.*"))
+                .findFirst()
+                .orElseThrow(() -> new BackupException(
+                        "there is no backup " + idOrNumber + "; 'tidemark backup list' shows the ids"));
+    }
+
+    public Head head(String file) throws IOException {
+        Head head = heads.containsKey(file) ? heads.get(file) : new CatalogFile(store, file).head();
+        if (!head.parent().isEmpty()) {
+            heads.put(file, head);
+        }
+        return head;
+    }
+
+    /** Loads a catalog together with those that it builds on. */
+    public Catalog load(String id) throws IOException {
+        return load(id, catalogs(), null);
+    }
+
+    /** @param known a catalog that need not be read again if this one builds on it; may be null */
+    public Catalog load(String id, Map<String, String> files, Catalog known) throws IOException {
+        Deque<CatalogFile> chain = new ArrayDeque<>();
+        NavigableMap<Integer, String> runs = new TreeMap<>();
+        String next = id;
+        do {
+            if (!files.containsKey(next)) {
+                throw new BackupException.Damaged(Listing.CATALOGS + next + ".*", "is missing");
+            }
+            chain.addFirst(new CatalogFile(store, files.get(next)));
+            Head head = chain.getFirst().head();
+            head.packs()
+                    .forEach((run, numbers) ->
+                            numbers.stream().min(Integer::compare).ifPresent(lowest -> runs.put(lowest, run)));
+            next = head.parent();
+        } while (!next.isEmpty()
+                && (known == null || !next.equals(known.summary().id())));
+
+        Map<PartitionId, Pieces> pieces = new HashMap<>();
+        int depth = chain.size() - 1;
+        if (!next.isEmpty()) {
+            pieces.putAll(known.pieces());
+            known.runs().forEach(runs::putIfAbsent);
+            depth += known.depth() + 1;
+        }
+        for (CatalogFile file : chain) {
+            pieces = file.pieces(pieces, runs);
+        }
+        return new Catalog(chain.getLast().head().summary(), chain.getLast().contents(pieces), pieces, runs, depth);
+    }
+
+    /** Fails unless every pack of these partitions exists in its full length. Reads none of them. */
+    public void requirePacks(Catalog catalog, Predicate<PartitionId> partitions) throws IOException {
+        for (Map.Entry<PartitionId, Piece> missing : files().missing(catalog).entrySet()) {
+            if (partitions.test(missing.getKey())) {
+                throw new BackupException.Damaged(
+                        catalog.pack(missing.getValue().pack()), "is missing or too short");
+            }
+        }
+    }
+
+    /** Opens a reader for the batches of a partition, from the one that has this offset on. */
+    public BlockReader read(Catalog catalog, PartitionId partition, long from) {
+        return new BlockReader(store, catalog, partition, catalog.piecesOf(partition), from);
+    }
+
+    /** Reads and checks all blocks of one piece. */
+    public void check(Catalog catalog, PartitionId partition, Piece piece) throws IOException {
+        BlockReader reader = new BlockReader(store, catalog, partition, Pieces.NONE.plus(piece), 0);
+        while (reader.next() != null) {
+            // The reader throws at damage.
+        }
+    }
+
+    /**
+     * Writes a catalog, which makes its backup exist (W3).
+     *
+     * @param parent the catalog whose pieces need not be listed again; null to list all
+     */
+    public void write(Catalog catalog, Catalog parent) throws IOException {
+        store.put(Listing.catalog(catalog.summary().id(), parent == null), CatalogFile.encode(catalog, parent));
+    }
+
+    /** Reads between {@code least} and {@code most} bytes of a file that a backup needs. */
+    static ByteBuffer get(Store store, String file, long position, int least, int most) throws IOException {
+        try {
+            ByteBuffer bytes = store.get(file, position, most).slice();
+            if (bytes.limit() < least) {
+                throw new BackupException.Damaged(file, "is too short");
+            }
+            return bytes;
+        } catch (StoreException e) {
+            throw e.kind() == StoreException.Kind.NO_FILE ? new BackupException.Damaged(file, "is missing") : e;
+        }
+    }
+}

@@ -1,0 +1,10 @@
+package io.tidemark.cli.backup;
+
+import picocli.CommandLine.Command;
+
+/** Groups the subcommands of {@code tidemark backup}. */
+@Command(
+        name = "backup",
+        description = "Backs up the cluster to a directory or a bucket, and restores it.",
+        subcommands = {})
+public final class BackupCommands {}
