@@ -2,6 +2,7 @@ package io.tidemark.node;
 
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.OwnResource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ import org.apache.kafka.common.config.ConfigResource;
  * changes of the settings that {@link OwnResource} names.
  */
 public record OwnAdmin(Admin admin) {
+    /** This many code points fit the 32,767 bytes of a string of the protocol. */
+    private static final int PIECE_LENGTH = 8_000;
+
     /** Returns JSON. */
     public KafkaFuture<String> describe(String resource) {
         ConfigResource own = new ConfigResource(ConfigResource.Type.TOPIC, resource);
@@ -31,7 +35,15 @@ public record OwnAdmin(Admin admin) {
     }
 
     public KafkaFuture<Void> order(String resource, String verb, Object value) {
-        return set(new ConfigResource(ConfigResource.Type.TOPIC, resource), verb, value);
+        int[] text = value.toString().codePoints().toArray();
+        List<AlterConfigOp> pieces = new ArrayList<>();
+        for (int from = 0; from == 0 || from < text.length; from += PIECE_LENGTH) {
+            String piece = new String(text, from, Math.min(PIECE_LENGTH, text.length - from));
+            pieces.add(new AlterConfigOp(
+                    new ConfigEntry(OwnResource.pieceKey(verb, pieces.size()), piece), AlterConfigOp.OpType.SET));
+        }
+        return admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, resource), pieces))
+                .all();
     }
 
     public KafkaFuture<Void> setForBroker(int broker, String key, Object value) {

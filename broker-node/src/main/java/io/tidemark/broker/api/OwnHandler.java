@@ -32,12 +32,17 @@ public interface OwnHandler {
     CompletionStage<?> describe(Rights rights, Map<String, String> parameters);
 
     /**
-     * Translates the order {@code verb=value} into a command for the controllers. Called on an event loop.
+     * Translates the order {@code verb=value} into a command for the controllers. Called on a thread that may block.
      *
      * @param client the sender, as the metadata log records it
      */
     default QuorumCommand order(Rights rights, String client, String verb, String value) {
         throw Errors.INVALID_REQUEST.exception("this resource can only be described");
+    }
+
+    /** The most characters in the value of an order. */
+    default int longestOrder() {
+        return 1_000;
     }
 
     /** Returns the text that the client may read of the reason for which the controllers found a command invalid. */

@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.admin.AdminApis;
+import io.tidemark.broker.api.admin.BackupHandler;
 import io.tidemark.broker.api.admin.DeletedTopicsHandler;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.config.BrokerConfig;
@@ -37,10 +38,8 @@ record AdminWiring(
                         threads.blocking()),
                 disks.requests(),
                 registry.resources());
-        registry.resources()
-                .register(
-                        OwnResource.DELETED,
-                        new DeletedTopicsHandler(
-                                broker.image(), coordinators.groupConfigs().offsetsRetentionMs()));
+        long offsetsMs = coordinators.groupConfigs().offsetsRetentionMs();
+        registry.resources().register(OwnResource.DELETED, new DeletedTopicsHandler(broker.image(), offsetsMs));
+        registry.resources().register(OwnResource.BACKUP, new BackupHandler(broker.image(), offsetsMs));
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.tidemark.model.LatencySummary;
+import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.OwnResource;
@@ -83,6 +84,17 @@ public record OwnCalls(Cluster cluster) {
 
     public void order(String resource, String verb, Object value) {
         cluster.await(new OwnAdmin(cluster.admin).order(resource, verb, value));
+    }
+
+    public void order(BackupOrder order) {
+        order(OwnResource.BACKUP, order.verb(), JSON.valueToTree(order));
+    }
+
+    /** Returns the topics of all unfinished restores from backups. The broker that answers may lag behind an order. */
+    public List<BackupOrder.Target> restoreTargets() throws IOException {
+        return List.of(read(OwnResource.BACKUP, BackupOrder.Target[].class)
+                .orElseThrow(() ->
+                        new Failure("this cluster cannot restore a backup: it runs Kafka, or a Tidemark before 0.4")));
     }
 
     public void set(String key, Object value) {

@@ -4,8 +4,10 @@ import io.tidemark.model.Check;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.HistoryBegun;
@@ -23,6 +25,9 @@ import java.util.TreeMap;
 public final class Controller {
     /** Number of producer ids in one block. */
     public static final int PRODUCER_ID_BLOCK = 1000;
+
+    /** The blocks among which a cluster draws its first. They end below 2^52, so that JavaScript reads all ids exactly. */
+    private static final long FIRST_BLOCKS = ((1L << 52) - CopyState.FIRST_UNIQUE_PRODUCER_ID) / PRODUCER_ID_BLOCK;
 
     private Controller() {}
 
@@ -69,6 +74,8 @@ public final class Controller {
             return Undo.purge(pending, purge);
         } else if (command instanceof QuorumCommand.SaveOffsets save) {
             return Undo.save(pending, save);
+        } else if (command instanceof QuorumCommand.OfBackup ofBackup) {
+            return Backups.decide(pending, ofBackup, context);
         } else if (command instanceof QuorumCommand.MoveReplicas moves) {
             return BalancerMoves.decide(pending, moves, context);
         } else if (command instanceof QuorumCommand.RetireBroker retire) {
@@ -98,7 +105,7 @@ public final class Controller {
         } else if (command instanceof QuorumCommand.RenewReplica renew) {
             return ReplicaRenewal.decide(pending, renew, context.outOfService());
         } else if (command instanceof AllocateProducerIds allocate) {
-            return producerIds(pending, allocate);
+            return producerIds(pending, allocate, context.random());
         } else if (command instanceof QuorumCommand.AccessChange change && change.refusalAt(pending.level()) != null) {
             return Decision.nothing(change.refusalAt(pending.level()), Causes.client(kind(command), change.client()));
         } else if (command instanceof QuorumCommand.CreateAcls create) {
@@ -129,7 +136,7 @@ public final class Controller {
         return Decision.of(records, new QuorumReply.Done(), Causes.controller("Bootstrap", ""));
     }
 
-    private static Decision producerIds(ClusterImage image, AllocateProducerIds command) {
+    private static Decision producerIds(ClusterImage image, AllocateProducerIds command, long random) {
         BrokerRef sender = new BrokerRef(command.brokerId(), command.brokerEpoch());
         Cause cause = Causes.broker("AllocateProducerIds", sender, "");
         BrokerState registered = image.broker(command.brokerId());
@@ -137,6 +144,11 @@ public final class Controller {
             return Decision.refused(ErrorCode.STALE_BROKER_EPOCH, Causes.stale(sender, registered), cause);
         }
         long first = image.nextProducerId();
+        if (image.level() >= MetadataLevel.BACKUPS && first < CopyState.FIRST_UNIQUE_PRODUCER_ID) {
+            // A restored log has the producer ids of another cluster. Equal ids would make new batches duplicates
+            // (M21).
+            first = CopyState.FIRST_UNIQUE_PRODUCER_ID + Math.floorMod(random, FIRST_BLOCKS) * PRODUCER_ID_BLOCK;
+        }
         if (first > Long.MAX_VALUE - PRODUCER_ID_BLOCK) {
             return Decision.refused(ErrorCode.UNKNOWN_SERVER_ERROR, "all producer ids are used up", cause);
         }

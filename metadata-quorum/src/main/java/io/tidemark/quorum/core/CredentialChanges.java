@@ -69,7 +69,7 @@ final class CredentialChanges {
                 ErrorCode.DUPLICATE_RESOURCE, "the request names the user twice; send one request for each mechanism");
     }
 
-    private static Problem problem(AccessState state, CredentialChange change) {
+    static Problem problem(AccessState state, CredentialChange change) {
         ScramUser user = change.user();
         ScramKeys keys = change.keys();
         if (user.name().isEmpty()) {

@@ -54,6 +54,8 @@ public final class StatelessChecks {
             return refusal(bootstrap(bootstrap));
         } else if (command instanceof QuorumCommand.AlterScramCredentials alter) {
             return refusal(CredentialChanges.problem(alter.secret()));
+        } else if (command instanceof QuorumCommand.RestoreUser user) {
+            return refusal(CredentialChanges.problem(user.secret()));
         }
         return null;
     }
@@ -221,7 +223,7 @@ public final class StatelessChecks {
         }
 
         /** The checks of R7.80 that need no state. */
-        private static Problem problem(QuorumCommand.NewTopic topic) {
+        static Problem problem(QuorumCommand.NewTopic topic) {
             String name = TopicNameRules.problem(topic.name());
             if (name != null) {
                 return new Problem(ErrorCode.INVALID_TOPIC_EXCEPTION, name);

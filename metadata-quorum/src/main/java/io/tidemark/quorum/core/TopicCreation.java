@@ -9,6 +9,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.PartitionCreated;
 import io.tidemark.model.metadata.MetadataRecord.TopicCreated;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.CreateTopics;
 import io.tidemark.model.metadata.QuorumCommand.NewTopic;
 import io.tidemark.model.metadata.QuorumReply;
@@ -29,10 +30,12 @@ final class TopicCreation {
     private final Seeded ids;
     private final ReplicaPlacement placement;
     private final TopicNameRules names = new TopicNameRules();
-    private final List<MetadataRecord> records = new ArrayList<>();
+    private final List<MetadataRecord> records;
 
-    private TopicCreation(ClusterImage image, DecideContext context) {
+    /** @param records receives the records of the new topics */
+    TopicCreation(ClusterImage image, DecideContext context, List<MetadataRecord> records) {
         Seeded chance = new Seeded(context.random());
+        this.records = records;
         this.image = image;
         this.settings = context.settings();
         this.ids = chance.split();
@@ -40,7 +43,7 @@ final class TopicCreation {
     }
 
     static Decision decide(ClusterImage image, CreateTopics command, DecideContext context) {
-        TopicCreation creation = new TopicCreation(image, context);
+        TopicCreation creation = new TopicCreation(image, context, new ArrayList<>());
         List<TopicRows.Row> rows = TopicRows.of(command, context.settings());
         List<Topics.Result> results = new ArrayList<>();
         for (int i = 0; i < rows.size(); i++) {
@@ -69,6 +72,16 @@ final class TopicCreation {
             return new Problem(
                     ErrorCode.INVALID_TOPIC_EXCEPTION, "topic " + topic.name() + " collides with topic " + other);
         }
+        return problemInCluster(topic);
+    }
+
+    /** Checks a topic that a restore creates hidden. Another topic may have its name. */
+    Problem problemOfCopy(NewTopic topic) {
+        Problem problem = TopicRows.problem(topic);
+        return problem != null ? problem : problemInCluster(topic);
+    }
+
+    private Problem problemInCluster(NewTopic topic) {
         Problem unprotected = ProtectionRules.problem(image, topic.name(), Map.of(), topic.configs());
         if (unprotected != null) {
             return unprotected;
@@ -76,32 +89,50 @@ final class TopicCreation {
         if (!topic.assignment().isEmpty()) {
             return ReplicaLists.problem(image, topic.assignment());
         }
-        String placing = placement.problem(replicationFactor(topic));
+        return placementProblem(replicationFactor(topic));
+    }
+
+    Problem placementProblem(int replicationFactor) {
+        String placing = placement.problem(replicationFactor);
         return placing == null ? null : new Problem(ErrorCode.INVALID_REPLICATION_FACTOR, placing);
     }
 
     private Topics.Result create(NewTopic topic, boolean validateOnly) {
         TopicId id = unusedId();
         names.claim(topic.name());
-        records.add(new TopicCreated(topic.name(), id));
-        new TreeMap<>(topic.configs())
-                .forEach((key, value) -> records.add(
-                        new ConfigSet(ConfigResource.topic(topic.name()), key, TopicConfigRules.stored(key, value))));
+        addTopic(topic.name(), id, topic.configs());
         int count = TopicRows.count(topic, settings);
         int replicationFactor = replicationFactor(topic);
-        placement.beginTopic(List.of(), count);
-        for (int partition = 0; partition < count; partition++) {
-            List<Integer> replicas = topic.assignment().isEmpty()
-                    ? placement.next(replicationFactor)
-                    : placement.chosen(topic.assignment().get(partition));
-            records.add(new PartitionCreated(ReplicaLists.firstState(
-                    image,
-                    new PartitionId(id, partition),
-                    replicas,
-                    !topic.assignment().isEmpty())));
-        }
+        placed(id, List.of(), count, replicationFactor, topic.assignment())
+                .forEach(state -> records.add(new PartitionCreated(state)));
         return new Topics.Result(
                 topic.name(), validateOnly ? TopicId.ZERO : id, count, replicationFactor, ErrorCode.NONE, "");
+    }
+
+    /** Adds the records of a topic that precede its partitions. */
+    void addTopic(String name, TopicId id, Map<String, String> configs) {
+        records.add(new TopicCreated(name, id));
+        new TreeMap<>(configs)
+                .forEach((key, value) -> records.add(
+                        new ConfigSet(ConfigResource.topic(name), key, TopicConfigRules.stored(key, value))));
+    }
+
+    /** Returns the first states of {@code count} partitions that follow the present ones. The assignment may be empty. */
+    List<PartitionState> placed(
+            TopicId id,
+            List<PartitionState> present,
+            int count,
+            int replicationFactor,
+            List<List<Integer>> assignment) {
+        List<PartitionState> states = new ArrayList<>();
+        placement.beginTopic(present, count);
+        for (int i = 0; i < count; i++) {
+            List<Integer> replicas =
+                    assignment.isEmpty() ? placement.next(replicationFactor) : placement.chosen(assignment.get(i));
+            states.add(ReplicaLists.firstState(
+                    image, new PartitionId(id, present.size() + i), replicas, !assignment.isEmpty()));
+        }
+        return states;
     }
 
     private int replicationFactor(NewTopic topic) {
@@ -111,7 +142,7 @@ final class TopicCreation {
         return topic.replicationFactor() == -1 ? settings.defaultReplicationFactor() : topic.replicationFactor();
     }
 
-    private TopicId unusedId() {
+    TopicId unusedId() {
         TopicId id = ids.topicId();
         while (image.anyTopic(id) != null) {
             id = ids.topicId();

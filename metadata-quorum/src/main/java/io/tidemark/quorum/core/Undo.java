@@ -40,7 +40,13 @@ final class Undo {
         return new MetadataRecord.TopicHidden(topic.id(), now.ms(), client, after(now, keptMs));
     }
 
-    private static long after(WallTime now, long ms) {
+    /** Hides a topic whose name a restored one takes. A restore erases nothing, so {@code otherwiseMs} replaces an undo retention of 0. */
+    static MetadataRecord replace(ClusterImage image, TopicState topic, long otherwiseMs, String client, WallTime now) {
+        long own = retentionMs(image, topic.name());
+        return hide(topic, own > 0 ? own : otherwiseMs, client, now);
+    }
+
+    static long after(WallTime now, long ms) {
         return now.ms() + Math.min(ms, Long.MAX_VALUE - now.ms());
     }
 
@@ -54,11 +60,8 @@ final class Undo {
         List<MetadataRecord> records = new ArrayList<>();
         TopicState newcomer = image.topic(command.name());
         if (newcomer != null) {
-            // A restore erases nothing. If the topic that has taken the name has no undo retention, it gets that of the
-            // restored topic.
-            long own = retentionMs(image, newcomer.name());
-            records.add(hide(
-                    newcomer, own > 0 ? own : deletion.untilMs() - deletion.timeMs(), command.client(), context.now()));
+            records.add(
+                    replace(image, newcomer, deletion.untilMs() - deletion.timeMs(), command.client(), context.now()));
         }
         records.add(new MetadataRecord.TopicRestored(
                 deletion.topicId(), command.name(), after(context.now(), command.offsetsMs())));
@@ -67,21 +70,33 @@ final class Undo {
 
     private static Problem problem(
             ClusterImage image, QuorumCommand.RestoreTopic command, ControllerSettings settings) {
-        String name = command.name();
+        TopicId id = command.deletion().topicId();
+        if (!isCurrent(image, command.deletion()) || image.topic(id) != null) {
+            return new Problem(ErrorCode.INVALID_REQUEST, "the topic was restored or purged meanwhile");
+        } else if (image.anyTopic(id).copied()) {
+            return new Problem(
+                    ErrorCode.INVALID_REQUEST,
+                    "the restore of " + image.undo().deletion(id).name()
+                            + " from a backup has not finished; repeat 'tidemark backup restore'");
+        }
+        return nameProblem(image, new TopicNameRules(), command.name(), command.replace(), settings);
+    }
+
+    /** Returns why a hidden topic cannot get this name, or null. Claims the name against the command's other topics. */
+    static Problem nameProblem(
+            ClusterImage image, TopicNameRules names, String name, boolean replace, ControllerSettings settings) {
         String illegal = PartitionGrowth.INTERNAL.contains(name)
                 ? name + " is the name of an internal topic"
                 : TopicNameRules.problem(name);
-        String other = new TopicNameRules().collision(image, name);
-        if (!isCurrent(image, command.deletion())
-                || image.topic(command.deletion().topicId()) != null) {
-            return new Problem(ErrorCode.INVALID_REQUEST, "the topic was restored or purged meanwhile");
-        } else if (illegal != null || other != null) {
+        String other = names.collision(image, name);
+        names.claim(name);
+        if (illegal != null || other != null) {
             return new Problem(
                     ErrorCode.INVALID_TOPIC_EXCEPTION,
                     (illegal != null ? illegal : name + " collides with the topic " + other) + "; choose another name");
         } else if (image.topic(name) == null) {
             return null;
-        } else if (!command.replace()) {
+        } else if (!replace) {
             return new Problem(
                     ErrorCode.TOPIC_ALREADY_EXISTS,
                     "another topic has the name " + name + " now; choose another name, or replace that topic");

@@ -126,6 +126,8 @@ public final class CommandCodec {
             builder.setPurgeTopics(UndoCodec.of(purge));
         } else if (command instanceof QuorumCommand.SaveOffsets save) {
             builder.setSaveOffsets(UndoCodec.of(save.topicId(), save.offsets()));
+        } else if (command instanceof QuorumCommand.OfBackup ofBackup) {
+            BackupCodec.set(builder, ofBackup);
         } else if (command instanceof QuorumCommand.MoveReplicas moves) {
             builder.setMoveReplicas(BalanceCodec.of(moves));
         } else if (command instanceof QuorumCommand.RetireBroker retire) {
@@ -196,6 +198,11 @@ public final class CommandCodec {
             case RESTORE_TOPIC -> UndoCodec.restore(command.getRestoreTopic());
             case PURGE_TOPICS -> UndoCodec.purge(command.getPurgeTopics());
             case SAVE_OFFSETS -> UndoCodec.save(command.getSaveOffsets());
+            case NOTE_BACKUP -> BackupCodec.command(command.getNoteBackup());
+            case BEGIN_RESTORE -> BackupCodec.command(command.getBeginRestore());
+            case NAME_TOPICS -> BackupCodec.command(command.getNameTopics());
+            case FINISH_RESTORE -> BackupCodec.command(command.getFinishRestore());
+            case RESTORE_USER -> BackupCodec.command(command.getRestoreUser());
             case MOVE_REPLICAS -> BalanceCodec.moves(command.getMoveReplicas());
             case RETIRE_BROKER ->
                 new QuorumCommand.RetireBroker(

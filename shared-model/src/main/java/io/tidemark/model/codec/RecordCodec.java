@@ -15,6 +15,7 @@ import io.tidemark.model.codec.proto.SeatReportsP;
 import io.tidemark.model.codec.proto.TopicP;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.MetadataEntry;
@@ -129,6 +130,10 @@ public final class RecordCodec {
                     .setNextProducerId(allocated.nextProducerId()));
         } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
             builder.setUndo(UndoCodec.of(ofUndo));
+        } else if (record instanceof MetadataRecord.OfRestore ofRestore) {
+            builder.setRestore(BackupCodec.of(ofRestore));
+        } else if (record instanceof MetadataRecord.BackupNoted noted) {
+            builder.setBackupNoted(BackupCodec.of(noted.note()));
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
             builder.setDisks(DiskCodec.of(ofDisks));
         } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
@@ -181,6 +186,8 @@ public final class RecordCodec {
                         record.getProducerIdsAllocated().getNextProducerId());
             case DISKS -> DiskCodec.record(record.getDisks());
             case UNDO -> UndoCodec.record(record.getUndo());
+            case RESTORE -> BackupCodec.record(record.getRestore());
+            case BACKUP_NOTED -> new MetadataRecord.BackupNoted(BackupCodec.last(record.getBackupNoted()));
             case BROKER_RETIRING ->
                 new MetadataRecord.BrokerRetiring(
                         record.getBrokerRetiring().getBroker(),
@@ -296,6 +303,9 @@ public final class RecordCodec {
         if (state.placing().pinned() || state.placing().moving()) {
             builder.setPlacing(BalanceCodec.of(state.placing()));
         }
+        if (!state.copy().isNone()) {
+            builder.setCopy(BackupCodec.of(state.copy()));
+        }
         if (state.history().uncommittedFrom() != -1) {
             builder.setUncommittedFrom(state.history().uncommittedFrom());
         }
@@ -323,7 +333,8 @@ public final class RecordCodec {
                 new LeaderHistory(
                         state.getElectionsList().stream().map(Protos::election).toList(),
                         state.hasUncommittedFrom() ? state.getUncommittedFrom() : -1),
-                state.hasPlacing() ? BalanceCodec.placing(state.getPlacing()) : Placing.FREE);
+                state.hasPlacing() ? BalanceCodec.placing(state.getPlacing()) : Placing.FREE,
+                state.hasCopy() ? BackupCodec.copy(state.getCopy()) : CopyState.NONE);
     }
 
     private static PartitionChangedP of(MetadataRecord.PartitionChanged change) {

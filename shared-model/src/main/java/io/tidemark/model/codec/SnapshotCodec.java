@@ -2,6 +2,7 @@ package io.tidemark.model.codec;
 
 import io.tidemark.model.codec.proto.SnapshotP;
 import io.tidemark.model.codec.proto.TopicP;
+import io.tidemark.model.codec.proto.UnfinishedRestoreP;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ImageBuilder;
@@ -60,6 +61,14 @@ public final class SnapshotCodec {
                 .topicsWithOffsets()
                 .forEach(id ->
                         builder.addSavedOffsets(UndoCodec.of(id, image.undo().offsets(id))));
+        if (image.backups().last() != null) {
+            builder.setLastBackup(BackupCodec.of(image.backups().last()));
+        }
+        image.backups()
+                .restores()
+                .forEach((topic, key) -> builder.addRestores(UnfinishedRestoreP.newBuilder()
+                        .setTopic(Protos.of(topic))
+                        .setKey(key)));
         image.retiring().forEach(builder::addRetiring);
         image.disks().asRecords(record -> builder.addDisks(DiskCodec.of(record)));
         image.access().asRecords(record -> builder.addAccess(AccessCodec.of(record)));
@@ -96,6 +105,11 @@ public final class SnapshotCodec {
         snapshot.getPartitionsList().forEach(partition -> builder.restore(RecordCodec.partition(partition)));
         snapshot.getDeletionsList().forEach(deletion -> builder.restore(UndoCodec.deletion(deletion)));
         snapshot.getSavedOffsetsList().forEach(saved -> builder.restore(UndoCodec.saved(saved)));
+        if (snapshot.hasLastBackup()) {
+            builder.restore(BackupCodec.last(snapshot.getLastBackup()));
+        }
+        snapshot.getRestoresList()
+                .forEach(one -> builder.restoreUnfinished(Protos.topicId(one.getTopic()), one.getKey()));
         snapshot.getRetiringList().forEach(builder::restoreRetiring);
         snapshot.getDisksList().forEach(record -> builder.restore(DiskCodec.record(record)));
         snapshot.getAccessList().forEach(record -> builder.restoreAccess(AccessCodec.record(record)));

@@ -37,7 +37,7 @@ public final class BrokerShares {
     /** @param sign 1 to add the partitions of the topic, -1 to take them away */
     BrokerShares count(TopicState topic, int sign) {
         BrokerShares counted = this;
-        if (!topic.hidden()) {
+        if (!topic.deleted()) {
             for (PartitionState partition : topic.partitions()) {
                 counted = counted.count(partition, sign);
             }

@@ -42,6 +42,7 @@ public final class ClusterImage {
             UndoState.EMPTY,
             PersistentHashSet.empty(),
             ClusterDisks.EMPTY,
+            BackupState.EMPTY,
             0);
 
     private final long index;
@@ -67,6 +68,7 @@ public final class ClusterImage {
     private final UndoState undo;
     private final ImSet<Integer> retiring;
     private final ClusterDisks disks;
+    private final BackupState backups;
     /** Sum of the digests of all brokers, topics, partitions, configuration values and levels of other features. */
     private final long valueDigest;
 
@@ -89,6 +91,7 @@ public final class ClusterImage {
             UndoState undo,
             ImSet<Integer> retiring,
             ClusterDisks disks,
+            BackupState backups,
             long valueDigest) {
         this.index = index;
         this.tip = tip;
@@ -108,6 +111,7 @@ public final class ClusterImage {
         this.undo = undo;
         this.retiring = retiring;
         this.disks = disks;
+        this.backups = backups;
         this.valueDigest = valueDigest;
     }
 
@@ -146,6 +150,7 @@ public final class ClusterImage {
                 EMPTY.undo,
                 retiring,
                 EMPTY.disks,
+                EMPTY.backups,
                 0);
     }
 
@@ -159,6 +164,7 @@ public final class ClusterImage {
                 && undo == earlier.undo
                 && retiring == earlier.retiring
                 && disks == earlier.disks
+                && backups == earlier.backups
                 && level == earlier.level
                 && featureLevels == earlier.featureLevels;
     }
@@ -213,6 +219,7 @@ public final class ClusterImage {
                 + access.digest()
                 + undo.digest()
                 + disks.digest()
+                + backups.digest()
                 + StateDigest.of("tip", tip)
                 + StateDigest.of("level", level)
                 + (historyId == 0 ? 0 : StateDigest.of("history", historyId))
@@ -267,6 +274,10 @@ public final class ClusterImage {
 
     public UndoState undo() {
         return undo;
+    }
+
+    public BackupState backups() {
+        return backups;
     }
 
     public ClusterDisks disks() {

@@ -30,6 +30,7 @@ public final class ImageBuilder {
     private UndoState undo;
     private ImSet<Integer> retiring;
     private ClusterDisks disks;
+    private BackupState backups;
     private long valueDigest;
 
     public ImageBuilder(ClusterImage image, long index) {
@@ -51,6 +52,7 @@ public final class ImageBuilder {
         this.undo = image.undo();
         this.retiring = image.retiring();
         this.disks = image.disks();
+        this.backups = image.backups();
         this.valueDigest = image.valueDigest();
     }
 
@@ -80,6 +82,7 @@ public final class ImageBuilder {
                 undo,
                 retiring,
                 disks,
+                backups,
                 valueDigest);
     }
 
@@ -128,8 +131,17 @@ public final class ImageBuilder {
         undo = undo.with(saved);
     }
 
+    public void restore(LastBackup note) {
+        backups = backups.with(note);
+    }
+
     public void restore(MetadataRecord.OfDisks record) {
         disks = disks.with(record);
+    }
+
+    /** Restores one of {@link BackupState#restores}. */
+    public void restoreUnfinished(TopicId topic, String key) {
+        backups = backups.with(topic, key);
     }
 
     public void restoreRetiring(int broker) {
@@ -174,6 +186,10 @@ public final class ImageBuilder {
             historyId = begun.id();
         } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
             applyUndo(ofUndo);
+        } else if (record instanceof MetadataRecord.OfRestore ofRestore) {
+            applyRestore(ofRestore);
+        } else if (record instanceof MetadataRecord.BackupNoted noted) {
+            backups = backups.with(noted.note());
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
             disks = disks.with(ofDisks);
             if (ofDisks instanceof MetadataRecord.ReplicasPlaced placed && placed.renewed()) {
@@ -192,6 +208,7 @@ public final class ImageBuilder {
         if (record instanceof MetadataRecord.TopicHidden hiding) {
             rename(topic, HiddenName.of(topic.id()));
             undo = undo.hidden(hiding, topic.name());
+            backups = backups.without(topic.id());
         } else if (record instanceof MetadataRecord.TopicRestored restored) {
             rename(topic, restored.name());
             undo = undo.restored(restored);
@@ -199,6 +216,26 @@ public final class ImageBuilder {
             undo = undo.with(saved);
         } else {
             undo = undo.withoutOffsets(topic.id());
+        }
+    }
+
+    private void applyRestore(MetadataRecord.OfRestore record) {
+        TopicState topic = topic(record.topicId());
+        Check.that(topic != null, "unknown topic %s", record.topicId());
+        if (record instanceof MetadataRecord.RestoreBegun begun) {
+            undo = undo.with(Deletion.of(begun));
+            backups = backups.with(topic.id(), begun.key());
+        } else if (record instanceof MetadataRecord.CopyEnded ended) {
+            Check.that(
+                    topic.copied() && !topic.hidden(),
+                    "only a copied topic with a name becomes writable: %s",
+                    topic.name());
+            for (PartitionState state : topic.partitions()) {
+                PartitionState next = state.with(sameLeader(state));
+                put(next.withCopy(next.copy().ended(next.leaderEpoch(), ended.retentionFromMs()), next.leaderEpoch()));
+            }
+        } else {
+            backups = backups.without(topic.id());
         }
     }
 
@@ -211,8 +248,12 @@ public final class ImageBuilder {
     }
 
     private void beginEpoch(PartitionState state) {
-        change(new MetadataRecord.PartitionChanged(
-                state.id(), state.leader(), null, null, null, null, null, null, null, null, null));
+        change(sameLeader(state));
+    }
+
+    private static MetadataRecord.PartitionChanged sameLeader(PartitionState state) {
+        return new MetadataRecord.PartitionChanged(
+                state.id(), state.leader(), null, null, null, null, null, null, null, null, null);
     }
 
     private void retire(int broker, boolean retires) {
@@ -225,7 +266,8 @@ public final class ImageBuilder {
     private void change(MetadataRecord.PartitionChanged changed) {
         PartitionState before = require(changed.id());
         PartitionState after = before.with(changed);
-        if (level >= MetadataLevel.LOG_COMPARISON) {
+        // The records of a copied partition have the source's epochs, which say nothing about elections here (M10).
+        if (level >= MetadataLevel.LOG_COMPARISON && !before.copy().copied()) {
             after = after.withHistory(before.history().after(before, after, changed.longerLog()));
         }
         put(after.withMinIsr(minIsrOf(after)));
@@ -303,6 +345,7 @@ public final class ImageBuilder {
         }
         leave(topic);
         undo = undo.without(id);
+        backups = backups.without(id);
     }
 
     /** Removes the topic under its present name, and returns its configuration. The indices keep its partitions. */
@@ -336,7 +379,7 @@ public final class ImageBuilder {
         check(after);
         valueDigest += StateDigest.of(after) - (before == null ? 0 : StateDigest.of(before));
         store(topic.with(after));
-        shares = topic.hidden() ? shares : shares.changed(before, after);
+        shares = topic.hidden() && !after.copy().copied() ? shares : shares.changed(before, after);
         if (before == null || !before.replicas().equals(after.replicas())) {
             if (before != null) {
                 before.replicas().stream()

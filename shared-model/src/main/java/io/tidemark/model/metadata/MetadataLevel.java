@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * 4       the comparison of logs after the loss of a whole ISR; settled offsets, and compacted logs without
  *         tombstones, markers and transactional flags; the health ports of brokers; streams groups;
  *         share groups; subscriptions to clients' metrics; protected topics; undo; the balancer; several disks
+ * 5       backups and their restores; copied topics; producer ids that differ between clusters
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -33,7 +34,7 @@ public final class MetadataLevel {
     /** The lowest level that this version reads. */
     public static final int OLDEST = 1;
     /** The highest level that this version reads; new clusters start with it. */
-    public static final int LATEST = 4;
+    public static final int LATEST = 5;
 
     /** Records that finalize the level of another feature. */
     public static final int OTHER_FEATURES = 2;
@@ -96,7 +97,15 @@ public final class MetadataLevel {
     /** Several data directories in one broker, and cordoned ones. */
     public static final int DISKS = 4;
 
+    /** The cut and the note of a backup, copied topics, and producer ids from a range of the cluster's own (M21). */
+    public static final int BACKUPS = 5;
+
     private MetadataLevel() {}
+
+    /** Explains why a cluster of that level can be neither backed up nor restored into; null if it can. */
+    public static String backupProblem(int level) {
+        return lacks("backups and their restores", BACKUPS, level);
+    }
 
     /** Explains why a cluster of that level knows only one directory of each broker; null if it knows all. */
     public static String disksProblem(int level) {

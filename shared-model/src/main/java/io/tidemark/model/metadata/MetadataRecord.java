@@ -187,4 +187,25 @@ public sealed interface MetadataRecord {
                     .toList();
         }
     }
+
+    /** Replaces the note of the last backup. Needs {@link MetadataLevel#BACKUPS}. */
+    record BackupNoted(LastBackup note) implements MetadataRecord {}
+
+    /** The records of a restore from a backup (W9). They need {@link MetadataLevel#BACKUPS}. */
+    sealed interface OfRestore extends MetadataRecord {
+        TopicId topicId();
+    }
+
+    /**
+     * Follows the creation of a topic under its {@link HiddenName}, and says which restore fills it.
+     *
+     * @param name the name that the topic gets at the end
+     */
+    record RestoreBegun(TopicId topicId, String key, String name, long timeMs, String client) implements OfRestore {}
+
+    /** Makes a copied topic writable, and begins the first own leader epoch in each of its partitions (M1, M23). */
+    record CopyEnded(TopicId topicId, long retentionFromMs) implements OfRestore {}
+
+    /** Takes a topic out of {@link BackupState#restores}. */
+    record RestoreFinished(TopicId topicId) implements OfRestore {}
 }

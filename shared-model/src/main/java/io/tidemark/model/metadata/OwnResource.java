@@ -23,6 +23,9 @@ public final class OwnResource {
     /** Describes as a {@link io.tidemark.model.LatencySummary}. Takes the parameters since, topic and client. */
     public static final String LATENCY = "~latency";
 
+    /** Takes a {@link BackupOrder}, and describes as a list of {@link BackupOrder.Target}. */
+    public static final String BACKUP = "~backup";
+
     /** Describes as a {@link BalanceReport}. */
     public static final String BALANCE = "~balance";
     /** These take the id of a broker. */
@@ -108,4 +111,9 @@ public final class OwnResource {
     public record PartitionPace(String topic, int partition, Pace pace, String transactionalId, long stableOffset) {}
 
     private OwnResource() {}
+
+    /** Returns the key of a piece of an order's value. A value that is too long for a string of the protocol has several. */
+    public static String pieceKey(String verb, int piece) {
+        return piece == 0 ? verb : verb + "." + piece;
+    }
 }

@@ -41,7 +41,8 @@ public record PartitionState(
         List<SeatReport> unproven,
         int minIsr,
         LeaderHistory history,
-        Placing placing) {
+        Placing placing,
+        CopyState copy) {
 
     public static final int NO_LEADER = -1;
 
@@ -87,7 +88,8 @@ public record PartitionState(
                 unproven,
                 minIsr,
                 LeaderHistory.NONE,
-                Placing.FREE);
+                Placing.FREE,
+                CopyState.NONE);
     }
 
     /** A new partition: LE 0, PE 0, not recovering, empty ELR (R7.46, R7.80). */
@@ -197,7 +199,8 @@ public record PartitionState(
                 orElse(change.unproven(), unproven),
                 minIsr,
                 history,
-                orElse(change.placing(), placing));
+                orElse(change.placing(), placing),
+                copy);
     }
 
     public PartitionState withPlacing(Placing value) {
@@ -217,6 +220,29 @@ public record PartitionState(
                 unproven,
                 minIsr,
                 history,
+                value,
+                copy);
+    }
+
+    /** Returns the state in another mode, which needs a leader epoch of its own (M1, M11). */
+    public PartitionState withCopy(CopyState value, int newLeaderEpoch) {
+        return new PartitionState(
+                id,
+                replicas,
+                isr,
+                elr,
+                lastKnownElr,
+                leader,
+                newLeaderEpoch,
+                partitionEpoch,
+                recovering,
+                adding,
+                removing,
+                floor,
+                unproven,
+                minIsr,
+                history,
+                placing,
                 value);
     }
 
@@ -239,7 +265,8 @@ public record PartitionState(
                         unproven,
                         minIsr,
                         value,
-                        placing);
+                        placing,
+                        copy);
     }
 
     /** Returns the state with that effective min ISR and the matching floor (B1 rule 1) and history. */
@@ -264,7 +291,8 @@ public record PartitionState(
                         unproven,
                         value,
                         leaders,
-                        placing);
+                        placing,
+                        copy);
     }
 
     /**
@@ -295,7 +323,8 @@ public record PartitionState(
                         waits ? unproven : List.of(),
                         value,
                         history,
-                        placing)
+                        placing,
+                        copy)
                 .withMinIsr(value);
     }
 
@@ -307,6 +336,6 @@ public record PartitionState(
     public String toString() {
         return "M{L=" + leader + " LE=" + leaderEpoch + " PE=" + partitionEpoch + " ISR=" + isr + " ELR=" + elr
                 + " LKE=" + lastKnownElr + (waiting().isEmpty() ? "" : " UNPROVEN=" + waiting())
-                + (recovering ? " RECOVERING" : "") + "}";
+                + (recovering ? " RECOVERING" : "") + (copy.copied() ? " COPIED" : "") + "}";
     }
 }

@@ -284,6 +284,24 @@ public sealed interface QuorumCommand {
 
     record SaveOffsets(TopicId topicId, List<SavedOffset> offsets) implements QuorumCommand {}
 
+    /** The commands that need {@link MetadataLevel#BACKUPS}. Each carries a {@link BackupOrder} to the controllers. */
+    sealed interface OfBackup extends QuorumCommand {
+        String client();
+    }
+
+    record NoteBackup(BackupOrder.Note order, String client) implements OfBackup {}
+
+    record BeginRestore(BackupOrder.Begin order, String client) implements OfBackup {}
+
+    /** @param offsetsMs how long the saved offsets stay from now on */
+    record NameTopics(Map<TopicId, Long> epochSums, boolean replace, long offsetsMs, String client)
+            implements OfBackup {}
+
+    /** @param secret random; becomes the cluster's secret if this is the first credential */
+    record RestoreUser(UserScramCredentialSet credential, Secret secret, String client) implements OfBackup {}
+
+    record FinishRestore(String key, String client) implements OfBackup {}
+
     /** The moves of the balancer that have the same cause (R7.111). */
     record MoveReplicas(List<ReplicaMove> moves, String why) implements QuorumCommand, Duty {}
 

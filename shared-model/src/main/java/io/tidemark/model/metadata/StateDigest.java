@@ -85,6 +85,13 @@ final class StateDigest {
             hasher.putBoolean(partition.placing().pinned())
                     .putInt(partition.placing().move().ordinal());
         }
+        CopyState copy = partition.copy();
+        if (!copy.isNone()) {
+            hasher.putBoolean(copy.copied())
+                    .putInt(copy.firstOwnEpoch())
+                    .putLong(copy.retentionFromMs())
+                    .putBoolean(copy.foreign());
+        }
         if (partition.history().uncommittedFrom() >= 0) {
             hasher.putInt(partition.history().uncommittedFrom());
         }
@@ -158,6 +165,22 @@ final class StateDigest {
                 .putLong(offset.timeMs());
         put(hasher, offset.group());
         put(hasher, offset.metadata());
+        return hasher.hash().asLong();
+    }
+
+    static long of(LastBackup note) {
+        return start('N')
+                .putLong(note.timeMs())
+                .putLong(note.intervalMs())
+                .putBoolean(note.complete())
+                .putLong(note.lastCompleteMs())
+                .hash()
+                .asLong();
+    }
+
+    static long ofRestore(TopicId topic, String key) {
+        Hasher hasher = start('R').putLong(topic.high()).putLong(topic.low());
+        put(hasher, key);
         return hasher.hash().asLong();
     }
 

@@ -12,9 +12,19 @@ public record TopicState(String name, TopicId id, ImList<PartitionState> partiti
         return new TopicState(name, id, PersistentVector.empty());
     }
 
-    /** True if the topic was deleted, and can be restored. */
+    /** True if no client sees the topic: it was deleted and can be restored, or a restore from a backup fills it. */
     public boolean hidden() {
         return HiddenName.is(name);
+    }
+
+    /** True while the topic takes its batches from a source (M1). */
+    public boolean copied() {
+        return !partitions.isEmpty() && partitions.get(0).copy().copied();
+    }
+
+    /** True if the topic was deleted, and can be restored. */
+    public boolean deleted() {
+        return hidden() && !copied();
     }
 
     /** The partition with that number, or null. */

@@ -58,7 +58,7 @@ final class RandomValues {
         Class<?> raw = (Class<?>) type;
         if (raw == int.class || raw == Integer.class) {
             return owner == PartitionId.class || random.nextBoolean() ? random.nextInt(5) : random.nextInt();
-        } else if (raw == long.class) {
+        } else if (raw == long.class || raw == Long.class) {
             return random.nextBoolean() ? random.nextInt(3) - 1L : random.nextLong();
         } else if (raw == boolean.class || raw == Boolean.class) {
             return random.nextBoolean();
@@ -107,7 +107,8 @@ final class RandomValues {
                     state.unproven(),
                     0,
                     state.history(),
-                    state.placing());
+                    state.placing(),
+                    state.copy());
         } else if (raw.isSealed()) {
             Class<?>[] kinds = raw.getPermittedSubclasses();
             return value(kinds[random.nextInt(kinds.length)], owner);

@@ -21,10 +21,10 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource.Type;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -52,8 +52,8 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
     /** A string of the protocol has at most 32,767 bytes. The JSON is ASCII. */
     private static final int VALUE_LENGTH = 30_000;
 
-    /** The most characters in the value of a command, and in a refusal, which may quote it. */
-    private static final int LONGEST_ORDER = 1_000;
+    /** The most characters in a refusal, which may quote the request. */
+    private static final int LONGEST_REFUSAL = 1_000;
 
     /** Loads Jackson's classes at the first request. */
     private static final class Mapper {
@@ -89,7 +89,7 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
     /** Kafka's own error response would replace the reason with the general text of the error code. */
     private static AbstractResponse refused(String name, Throwable reason) {
         ApiError error = ApiError.fromThrowable(reason);
-        String message = Ascii.truncate(error.messageWithFallback(), LONGEST_ORDER, "...");
+        String message = Ascii.truncate(error.messageWithFallback(), LONGEST_REFUSAL, "...");
         return new DescribeConfigsResponse(new DescribeConfigsResponseData()
                 .setResults(List.of(new DescribeConfigsResult()
                         .setResourceType(Type.TOPIC.id())
@@ -128,13 +128,8 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
                 others.handle(call);
                 return;
             }
-            AlterableConfig order =
-                    asked.configs().size() == 1 ? asked.configs().iterator().next() : null;
-            if (order == null
-                    || order.value() == null
-                    || order.value().length() > LONGEST_ORDER
-                    || order.configOperation() != OpType.SET.id()
-                    || request.validateOnly()) {
+            List<AlterableConfig> pieces = List.copyOf(asked.configs());
+            if (request.validateOnly() || !isOneOrder(pieces, handler.longestOrder())) {
                 respond(
                         call,
                         asked,
@@ -142,16 +137,43 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
                         asked.resourceName() + " takes one key with a short value, and no trial run");
                 return;
             }
-            try {
-                handler.authorize(call.rights(), AclOperation.ALTER);
-                Rights rights = call.rights();
-                QuorumCommand command =
-                        handler.order(rights, QuorumRequest.requester(call), order.name(), order.value());
-                submit(call, asked, command, reason -> handler.refusal(rights, command, reason));
-            } catch (ApiException refusal) {
-                respond(call, asked, Errors.forException(refusal), refusal.getMessage());
-            }
+            Rights rights = call.rights();
+            String client = QuorumRequest.requester(call);
+            CompletableFuture.runAsync(
+                            () -> {
+                                handler.authorize(rights, AclOperation.ALTER);
+                                String value = pieces.stream()
+                                        .map(AlterableConfig::value)
+                                        .collect(Collectors.joining());
+                                QuorumCommand command = handler.order(
+                                        rights, client, pieces.get(0).name(), value);
+                                submit(call, asked, command, reason -> handler.refusal(rights, command, reason));
+                            },
+                            blocking)
+                    .exceptionally(failure -> {
+                        respond(
+                                call,
+                                asked,
+                                Errors.forException(failure),
+                                failure.getCause().getMessage());
+                        return null;
+                    });
         };
+    }
+
+    /** True if the edits are the pieces of one value, as {@link OwnResource#pieceKey} names them. */
+    private static boolean isOneOrder(List<AlterableConfig> pieces, int longest) {
+        long length = 0;
+        for (int i = 0; i < pieces.size(); i++) {
+            AlterableConfig piece = pieces.get(i);
+            if (piece.value() == null
+                    || piece.configOperation() != OpType.SET.id()
+                    || !piece.name().equals(OwnResource.pieceKey(pieces.get(0).name(), i))) {
+                return false;
+            }
+            length += piece.value().length();
+        }
+        return !pieces.isEmpty() && length <= longest;
     }
 
     private void submit(Call call, AlterConfigsResource asked, QuorumCommand command, UnaryOperator<String> visible) {
@@ -183,6 +205,6 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
                         .setResourceType(asked.resourceType())
                         .setResourceName(asked.resourceName())
                         .setErrorCode(error.code())
-                        .setErrorMessage(message)))));
+                        .setErrorMessage(message == null ? null : Ascii.truncate(message, LONGEST_REFUSAL, "..."))))));
     }
 }

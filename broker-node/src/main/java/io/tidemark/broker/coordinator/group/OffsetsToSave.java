@@ -82,7 +82,8 @@ final class OffsetsToSave {
         ClusterImage now = image.get();
         if (indexed != now.undo()) {
             indexed = now.undo();
-            byName = Multimaps.index(indexed.deletions(), Deletion::name);
+            // A topic from a backup did not have its name when its restore began, so earlier offsets are not its own.
+            byName = Multimaps.index(Iterables.filter(indexed.deletions(), one -> !one.fromBackup()), Deletion::name);
         }
         TopicState named = now.topic(name);
         Deletion deletion = !value.topicId().equals(Uuid.ZERO_UUID)

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * Decides in each pass of the {@link Balancer} which deleted topics are purged. A deleted topic stays hidden, and can
  * be restored, until its time is over. The oldest go earlier if hidden topics have too many partitions or a disk is
- * nearly full (R7.87).
+ * nearly full (R7.87). The hidden topics that a restore from a backup fills are spared.
  */
 final class Purges {
     static final int MOST_HIDDEN_PARTITIONS = 10_000;
@@ -30,8 +30,9 @@ final class Purges {
     /** Returns the most pressing purge. The next pass sees the room that it has made. */
     static Optional<QuorumCommand.PurgeTopics> due(ClusterImage image, Loads loads, MonoTime now, WallTime wall) {
         List<Deletion> all = image.undo().deletions();
-        List<Deletion> hidden =
-                all.stream().filter(one -> image.topic(one.topicId()) == null).toList();
+        List<Deletion> hidden = all.stream()
+                .filter(one -> image.anyTopic(one.topicId()).deleted())
+                .toList();
         Set<TopicId> withOffsets = image.undo().topicsWithOffsets();
         ToLongFunction<Deletion> partitions =
                 one -> image.anyTopic(one.topicId()).partitions().size();

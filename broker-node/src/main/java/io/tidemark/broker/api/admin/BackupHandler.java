@@ -1,0 +1,156 @@
+package io.tidemark.broker.api.admin;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Preconditions;
+import com.google.common.base.Utf8;
+import io.tidemark.broker.api.OwnHandler;
+import io.tidemark.broker.security.access.Rights;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.BackupOrder;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.SavedOffset;
+import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.ScramSecrets;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Serves the resource {@link OwnResource#BACKUP}: passes the {@link BackupOrder}s of the backup tool to the controllers,
+ * and tells a restore the ids and leaders of its topics, which Metadata omits while they are hidden (W9).
+ *
+ * @param offsetsMs how long the saved offsets stay after a restore
+ */
+public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs) implements OwnHandler {
+    /** The most rows that a node sends in one command. */
+    private static final int MAX_ROWS = 10_000;
+
+    /** Loads Jackson's classes at the first order. Every field must be present, and no value null. */
+    private static final class Mapper {
+        static final ObjectMapper JSON = JsonMapper.builder()
+                .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
+                .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+                .build();
+    }
+
+    /** The description names topics, so it needs the same right as the orders. */
+    @Override
+    public void authorize(Rights rights, AclOperation operation) {
+        OwnHandler.super.authorize(rights, AclOperation.ALTER);
+        String tooOld = MetadataLevel.backupProblem(images.get().level());
+        if (tooOld != null) {
+            throw Errors.UNSUPPORTED_VERSION.exception(tooOld);
+        }
+    }
+
+    @Override
+    public CompletionStage<List<BackupOrder.Target>> describe(Rights rights, Map<String, String> parameters) {
+        return CompletableFuture.completedFuture(targets(images.get()));
+    }
+
+    /** Returns the topics of all unfinished restores. */
+    public static List<BackupOrder.Target> targets(ClusterImage image) {
+        List<BackupOrder.Target> targets = new ArrayList<>();
+        image.backups().restores().forEach((id, key) -> {
+            TopicState topic = image.anyTopic(id);
+            targets.add(new BackupOrder.Target(
+                    key,
+                    image.undo().deletion(id).name(),
+                    id.toString(),
+                    !topic.hidden(),
+                    topic.partitions().stream().map(PartitionState::leader).toList(),
+                    topic.partitions().stream().map(PartitionState::leaderEpoch).toList()));
+        });
+        return targets;
+    }
+
+    @Override
+    public int longestOrder() {
+        return BackupOrder.MAX_LENGTH;
+    }
+
+    @Override
+    public QuorumCommand order(Rights rights, String client, String verb, String value) {
+        Class<?> kind = Stream.of(BackupOrder.class.getPermittedSubclasses())
+                .filter(one -> one.getSimpleName().equals(verb))
+                .findFirst()
+                .orElseThrow(() -> Errors.INVALID_REQUEST.exception(
+                        OwnResource.BACKUP + " takes only the orders of 'tidemark backup'"));
+        try {
+            return command((BackupOrder) Mapper.JSON.readValue(value, kind), client);
+        } catch (IOException | IllegalArgumentException e) {
+            throw Errors.INVALID_REQUEST.exception("the order " + verb + " is invalid: " + e.getMessage());
+        }
+    }
+
+    /** Translates an order. Throws IllegalArgumentException if no controller could accept it. */
+    public QuorumCommand command(BackupOrder order, String client) {
+        if (order instanceof BackupOrder.Note note) {
+            return new QuorumCommand.NoteBackup(note, client);
+        } else if (order instanceof BackupOrder.Begin begin) {
+            checkRows(begin.topics().size());
+            begin.topics().forEach(topic -> topic.configs().values().forEach(BackupHandler::checkText));
+            return new QuorumCommand.BeginRestore(begin, client);
+        } else if (order instanceof BackupOrder.Offsets offsets) {
+            checkRows(offsets.offsets().size());
+            return save(TopicId.parse(offsets.topicId()), offsets.offsets());
+        } else if (order instanceof BackupOrder.Name name) {
+            checkRows(name.epochSums().size());
+            Map<TopicId, Long> sums = new TreeMap<>();
+            name.epochSums().forEach((id, sum) -> sums.put(TopicId.parse(id), sum));
+            return new QuorumCommand.NameTopics(sums, name.replace(), offsetsMs, client);
+        } else if (order instanceof BackupOrder.User user) {
+            checkText(user.name());
+            return new QuorumCommand.RestoreUser(user.credential(), ScramSecrets.random(), client);
+        } else if (order instanceof BackupOrder.Finish finish) {
+            return new QuorumCommand.FinishRestore(finish.key(), client);
+        }
+        throw new IllegalArgumentException("it is empty");
+    }
+
+    private static void checkRows(int rows) {
+        Preconditions.checkArgument(rows <= MAX_ROWS, "it has more than %s rows", MAX_ROWS);
+    }
+
+    /** Kafka's requests could neither set a longer text nor read it back. */
+    private static void checkText(String text) {
+        Preconditions.checkArgument(
+                Utf8.encodedLength(text) <= Short.MAX_VALUE, "it has a text of more than 32,767 bytes");
+    }
+
+    private QuorumCommand save(TopicId id, List<SavedOffset> offsets) {
+        TopicState topic = images.get().anyTopic(id);
+        if (topic == null || !topic.copied()) {
+            throw Errors.UNKNOWN_TOPIC_ID.exception("this broker knows no restore that fills the topic " + id);
+        }
+        return new QuorumCommand.SaveOffsets(
+                id, offsets.stream().map(offset -> restored(offset, topic)).toList());
+    }
+
+    private static SavedOffset restored(SavedOffset offset, TopicState topic) {
+        PartitionState state = topic.partition(offset.partition());
+        Preconditions.checkArgument(state != null, "the topic has no partition %s", offset.partition());
+        checkText(offset.group());
+        checkText(offset.metadata());
+        // A consumer would wait for a leader of the committed epoch (M11).
+        int epoch = offset.leaderEpoch() < state.leaderEpoch() ? offset.leaderEpoch() : -1;
+        // With the time 0, the offsets of any later deletion replace this one, whatever the source's clock said.
+        return new SavedOffset(offset.group(), offset.partition(), offset.offset(), epoch, offset.metadata(), 0);
+    }
+}

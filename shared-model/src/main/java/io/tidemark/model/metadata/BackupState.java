@@ -1,0 +1,56 @@
+package io.tidemark.model.metadata;
+
+import io.tidemark.model.TopicId;
+import java.util.Map;
+import org.organicdesign.fp.collections.ImMap;
+import org.organicdesign.fp.collections.PersistentHashMap;
+
+/**
+ * The part of the cluster image about backups: the note of the last one, and the topics of restores that have not
+ * finished. A restore that is repeated finds its topics here (W9). Immutable.
+ */
+public final class BackupState {
+    static final BackupState EMPTY = new BackupState(null, PersistentHashMap.empty(), 0);
+
+    private final LastBackup last;
+    private final ImMap<TopicId, String> restores;
+
+    /** The sum of the {@link StateDigest}s of {@link #restores}. */
+    private final long restoresDigest;
+
+    private BackupState(LastBackup last, ImMap<TopicId, String> restores, long restoresDigest) {
+        this.last = last;
+        this.restores = restores;
+        this.restoresDigest = restoresDigest;
+    }
+
+    /** Null if no backup of this cluster was made. */
+    public LastBackup last() {
+        return last;
+    }
+
+    /** The key of the unfinished restore that has created each topic. The topic may have its name already. */
+    public Map<TopicId, String> restores() {
+        return restores;
+    }
+
+    long digest() {
+        return restoresDigest + (last == null ? 0 : StateDigest.of(last));
+    }
+
+    BackupState with(LastBackup note) {
+        return new BackupState(note, restores, restoresDigest);
+    }
+
+    BackupState with(TopicId topic, String key) {
+        return new BackupState(
+                last, restores.assoc(topic, key), without(topic).restoresDigest + StateDigest.ofRestore(topic, key));
+    }
+
+    BackupState without(TopicId topic) {
+        String key = restores.get(topic);
+        return key == null
+                ? this
+                : new BackupState(last, restores.without(topic), restoresDigest - StateDigest.ofRestore(topic, key));
+    }
+}
