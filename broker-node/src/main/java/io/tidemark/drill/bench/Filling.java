@@ -81,7 +81,7 @@ record Filling(String bootstrap, Servers servers) {
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
                 Throughput.settings(bootstrap), new ByteArraySerializer(), new ByteArraySerializer())) {
             // An idempotent producer at full speed can get stuck on a partition whose leader is not ready.
-            Throughput.write(producer, samples, sent -> sent < PARTITIONS);
+            ManyPartitions.write(producer, TOPIC, PARTITIONS);
             Throughput.write(producer, samples, sent -> sent < bytes / value.length);
         }
     }
