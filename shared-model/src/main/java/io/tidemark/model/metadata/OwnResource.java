@@ -38,6 +38,9 @@ public final class OwnResource {
     /** With the parameter {@code group}, describes as a list of {@link PartitionPace}. */
     public static final String PACE = "~pace";
 
+    /** Describes as a new {@link io.tidemark.model.Cut}. That holds commits back, so it needs ALTER on the cluster. */
+    public static final String CUT = "~cut";
+
     /**
      * These are keys of a broker's own resource, so that they reach that broker. Each takes the path of a data
      * directory.

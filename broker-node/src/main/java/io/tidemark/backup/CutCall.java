@@ -1,0 +1,44 @@
+package io.tidemark.backup;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.model.Cut;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.node.OwnAdmin;
+import java.io.IOException;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+
+/** Asks any broker for a {@link Cut}. That broker leads the others through it, and repeats it if necessary. */
+public final class CutCall {
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    private CutCall() {}
+
+    /**
+     * Blocks. The message of a failure is ready for the user.
+     *
+     * @param admin should wait 30 s for a response: the attempts can take that long in a cluster with failures
+     */
+    public static Cut take(Admin admin) throws IOException {
+        try {
+            return JSON.readValue(new OwnAdmin(admin).describe(OwnResource.CUT).get(), Cut.class);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the backup was interrupted", e);
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause();
+            boolean takenForATopic =
+                    cause instanceof InvalidTopicException || cause instanceof TopicAuthorizationException;
+            throw new IOException(
+                    "the cluster cannot mark a moment for the backup: "
+                            + (takenForATopic
+                                    ? "a broker runs Kafka, or a Tidemark before 0.4; upgrade all nodes"
+                                    : cause.getMessage()),
+                    cause);
+        }
+    }
+}
