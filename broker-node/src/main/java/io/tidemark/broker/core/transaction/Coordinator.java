@@ -55,6 +55,7 @@ public final class Coordinator {
     private final long loadedEnd;
     private final TransactionTable table;
     private final StateLog log;
+    private final CommitHold hold;
     private final PendingMarkers markers = new PendingMarkers();
     private final WaitingRequests waiting = new WaitingRequests();
     private final ArrayDeque<Long> freeProducerIds = new ArrayDeque<>();
@@ -79,6 +80,7 @@ public final class Coordinator {
         this.loadedEnd = loaded.logEnd();
         this.table = new TransactionTable(loaded.resting(), now.ms(), wall.ms());
         this.log = new StateLog(loaded.logEnd());
+        this.hold = new CommitHold(epoch);
         this.nextExpiryMs = now.ms() + settings.idExpirationCheckMs();
         for (StateRecord record : loaded.records()) {
             table.put(record, now.ms(), wall.ms());
@@ -106,6 +108,9 @@ public final class Coordinator {
         } else if (event instanceof CoordinatorEvent.MarkerAnswered answer) {
             if (markers.answered(answer.sent(), answer.error(), nowMs)) {
                 complete(answer.sent().id());
+            } else if (answer.error() != ErrorCode.NONE
+                    && hold.awaited().contains(answer.sent().id())) {
+                endHold();
             }
         } else if (event instanceof CoordinatorEvent.MetadataChanged changed) {
             metadata(changed);
@@ -116,8 +121,15 @@ public final class Coordinator {
             }
         } else if (event instanceof CoordinatorEvent.Tick) {
             tick();
+        } else if (event instanceof CoordinatorEvent.HoldCommits asked) {
+            beginHold(asked);
+        } else if (event instanceof CoordinatorEvent.ReleaseCommits asked) {
+            if (hold.release(asked, effects)) {
+                endHold();
+            }
         } else {
             failAll(ErrorCode.NOT_COORDINATOR);
+            endHold();
         }
         return effects;
     }
@@ -136,7 +148,9 @@ public final class Coordinator {
         String id = row == null ? request.id() : row.record().id();
         long freeId = freeProducerIds.isEmpty() ? Transaction.NO_ID : freeProducerIds.peek();
         Decision decision = RequestRules.decide(row == null ? null : row.transaction(), request, freeId, wallMs);
-        if (decision instanceof Decision.Write write) {
+        if (hold.defers(id, decision)) {
+            waiting.add(id, new Waiting(token, request, deadlineMs, ErrorCode.CONCURRENT_TRANSACTIONS));
+        } else if (decision instanceof Decision.Write write) {
             succeed(token, request, write(id, write.next()));
         } else if (decision instanceof Decision.Contained) {
             // Needs no proof of leadership: a later coordinator's marker fences the batch or voids this answer (T3.2).
@@ -286,6 +300,7 @@ public final class Coordinator {
     private void complete(String id) {
         Transaction ending = table.get(id).transaction();
         write(id, ending.completed(ending.holder(), wallMs));
+        hold.completed(id, effects);
         decideAgain(id);
     }
 
@@ -297,11 +312,53 @@ public final class Coordinator {
             failAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         }
         markers.sendDue(leaders, nowMs, effects).forEach(this::complete);
+        if (hold.awaited().stream().anyMatch(this::isStuck)) {
+            endHold();
+        }
+    }
+
+    // ---- cuts ----
+
+    private void beginHold(CoordinatorEvent.HoldCommits asked) {
+        if (isLoaded() && !hasStuckCommit()) {
+            hold.begin(asked, committing(), nowMs, effects);
+        } else {
+            fail(asked.token(), ErrorCode.CONCURRENT_TRANSACTIONS);
+        }
+    }
+
+    private void endHold() {
+        hold.end(effects).forEach(this::decideAgain);
+    }
+
+    /** True while a {@link CommitHold} is on. */
+    public boolean holdsCommits() {
+        return hold.isOn();
+    }
+
+    /** True if a decided commit cannot get its markers now. A hold would then stall clients in vain (W5). */
+    public boolean hasStuckCommit() {
+        return committing().stream().anyMatch(this::isStuck);
+    }
+
+    private List<String> committing() {
+        return table.activeRows().stream()
+                .filter(row -> row.transaction().state() == TransactionState.PREPARE_COMMIT)
+                .map(row -> row.record().id())
+                .toList();
+    }
+
+    private boolean isStuck(String id) {
+        return !writable
+                || markers.missing(id).stream().anyMatch(one -> one.leader() < 0 || one.lastError() != ErrorCode.NONE);
     }
 
     // ---- time ----
 
     private void tick() {
+        if (hold.nextDeadlineMs() <= nowMs) {
+            endHold();
+        }
         waiting.takeDue(nowMs).forEach(one -> fail(one.token(), one.ifLate()));
         if (markers.nextDeadlineMs() <= nowMs) {
             markers.sendDue(leaders, nowMs, effects).forEach(this::complete);
@@ -322,15 +379,16 @@ public final class Coordinator {
         }
     }
 
+    /** True if timeouts take effect. They rest during a hold, which must not turn a timely commit into an abort. */
     private boolean decides() {
-        return writable && isLoaded();
+        return writable && isLoaded() && !holdsCommits();
     }
 
     // ---- questions ----
 
     /** When the next {@link CoordinatorEvent.Tick} is due; {@link Long#MAX_VALUE} if nothing waits for time. */
     public long nextDeadlineMs() {
-        long own = decides() ? Math.min(table.nextTimeoutMs(), nextExpiryMs) : Long.MAX_VALUE;
+        long own = decides() ? Math.min(table.nextTimeoutMs(), nextExpiryMs) : hold.nextDeadlineMs();
         return Math.min(own, Math.min(waiting.nextDeadlineMs(), markers.nextDeadlineMs()));
     }
 

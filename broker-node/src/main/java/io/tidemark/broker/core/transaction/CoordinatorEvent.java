@@ -22,6 +22,12 @@ public sealed interface CoordinatorEvent {
     /** An unused producer id is available that names this coordinator (T0.7). */
     record ProducerIdGranted(long producerId) implements CoordinatorEvent {}
 
+    /** A cut asks for a {@link CommitHold}. It is answered when the hold is granted, or cannot be. */
+    record HoldCommits(long token, long cut) implements CoordinatorEvent {}
+
+    /** A cut ends its hold. It is answered at once, with NONE if no commit was decided since the hold was granted. */
+    record ReleaseCommits(long token, long cut) implements CoordinatorEvent {}
+
     /** A deadline may have passed. */
     record Tick() implements CoordinatorEvent {}
 

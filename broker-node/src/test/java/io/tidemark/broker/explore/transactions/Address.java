@@ -7,13 +7,14 @@ import io.tidemark.model.TopicId;
 /**
  * Names a node.
  *
- * @param role 0 or 1 for the leader of that partition, {@link #COORDINATOR} or {@link #CLIENT}
- * @param epoch the leader epoch, or the incarnation of a client
+ * @param role 0 or 1 for the leader of that partition, {@link #COORDINATOR}, {@link #CLIENT} or {@link #CUTTER}
+ * @param epoch the leader epoch, the incarnation of a client, or the number of a cut
  */
 record Address(int role, int epoch) {
     static final int PARTITIONS = 2;
     static final int COORDINATOR = 2;
     static final int CLIENT = 3;
+    static final int CUTTER = 4;
 
     private static final TopicId TOPIC = new TopicId(1, 1);
 
@@ -23,6 +24,9 @@ record Address(int role, int epoch) {
 
     @Override
     public String toString() {
+        if (role == CUTTER) {
+            return "cut #" + epoch;
+        }
         return (role == CLIENT ? "client" : role == COORDINATOR ? "coordinator" : "leader of t-" + role) + " #" + epoch;
     }
 }

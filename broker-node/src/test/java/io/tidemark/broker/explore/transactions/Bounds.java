@@ -12,18 +12,23 @@ import java.util.stream.Stream;
  *
  * @param firstEpoch the producer epoch at the start
  * @param second the number of partitions of the second transaction; 0 if there is none
+ * @param cuts the number of cuts for backups, which may overlap
  * @param most the number of all faults together
  * @param each the number of faults of each kind, by the ordinal of {@link Fault}
  */
-record Bounds(boolean newClient, short firstEpoch, int second, int most, List<Integer> each, Flaw flaw) {
-    static final String DEFAULTS = "client=new epoch=0 second=1 faults=CELTWR most=1 S=1 N=0 flaw=none";
+record Bounds(boolean newClient, short firstEpoch, int second, int cuts, int most, List<Integer> each, Flaw flaw) {
+    static final String DEFAULTS = "client=new epoch=0 second=1 cuts=0 faults=CELTWR most=1 S=1 N=0 flaw=none";
 
-    /** Plants a fault in the model of a leader, to show that the checks can fail. */
+    /** Plants a fault in the model of a leader or of a cut, to show that the checks can fail. */
     enum Flaw {
         NONE,
         NO_REGISTRATION,
         NO_INQUIRY,
-        MARKER_NOT_REPLICATED
+        MARKER_NOT_REPLICATED,
+        NO_HOLD,
+        ENDS_FIRST,
+        EARLY_NOTE,
+        OLD_IMAGE
     }
 
     /**
@@ -40,11 +45,12 @@ record Bounds(boolean newClient, short firstEpoch, int second, int most, List<In
         String faults = values.get("faults");
         Check.that(values.get("client").matches("old|new"), "client must be old or new");
         Check.that(values.get("second").matches("[012]"), "second must be 0, 1 or 2");
-        Check.that(faults.matches("[CEULTW]*R?[CEULTW]*"), "faults must be letters of CEULTWR, with at most one R");
+        Check.that(faults.matches("[CEULTWH]*R?[CEULTWH]*"), "faults must be letters of CEULTWHR, with at most one R");
         return new Bounds(
                 values.get("client").equals("new"),
                 Short.parseShort(values.get("epoch")),
                 Integer.parseInt(values.get("second")),
+                Integer.parseInt(values.get("cuts")),
                 Integer.parseInt(values.get("most")),
                 Stream.of(Fault.values())
                         .map(fault -> fault.followsElection()

@@ -1,5 +1,6 @@
 package io.tidemark.broker.explore.transactions;
 
+import io.tidemark.broker.core.cut.CutQuestion;
 import io.tidemark.broker.core.transaction.CoordinatorEffect.SendMarker;
 import io.tidemark.broker.core.transaction.ParticipantEffect.Ask;
 import io.tidemark.broker.core.transaction.Request;
@@ -35,6 +36,14 @@ sealed interface Call {
         @Override
         public int receiver() {
             return sent.partition().id().partition();
+        }
+    }
+
+    /** A cut asks the coordinator to hold its commits, or to release them. */
+    record OfCut(Address sender, CutQuestion question) implements Call {
+        @Override
+        public int receiver() {
+            return Address.COORDINATOR;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.explore.transactions;
 
+import io.tidemark.broker.core.cut.CutQuestion;
 import io.tidemark.broker.core.transaction.Coordinator;
 import io.tidemark.broker.core.transaction.CoordinatorEffect;
 import io.tidemark.broker.core.transaction.CoordinatorEffect.SendMarker;
@@ -72,6 +73,10 @@ final class CoordinatorNode extends LogNode {
         return core.isLoaded();
     }
 
+    boolean holdsCommits() {
+        return core.holdsCommits();
+    }
+
     TransactionState state() {
         return core.transaction(TRANSACTIONAL_ID).state();
     }
@@ -81,6 +86,13 @@ final class CoordinatorNode extends LogNode {
         if (event instanceof Event.Started) {
             passMetadata();
             step(0, new CoordinatorEvent.HighWatermarkMoved(highWatermark));
+        } else if (event instanceof Event.Called called && call(called.call()) instanceof Call.OfCut ofCut) {
+            long cut = ofCut.question().cut();
+            step(
+                    0,
+                    ofCut.question().step() == CutQuestion.Step.HOLD
+                            ? new CoordinatorEvent.HoldCommits(called.call(), cut)
+                            : new CoordinatorEvent.ReleaseCommits(called.call(), cut));
         } else if (event instanceof Event.Called called) {
             Request request = call(called.call()) instanceof Call.Question question
                     ? question.ask().request()

@@ -1,8 +1,11 @@
 package io.tidemark.broker.explore.transactions;
 
+import io.tidemark.broker.core.cut.Notes;
 import io.tidemark.broker.core.transaction.Answer;
 import io.tidemark.broker.core.transaction.Leaders;
+import io.tidemark.model.Cut;
 import io.tidemark.model.metadata.ErrorCode;
+import java.util.List;
 
 /** An input of a {@link Node}. {@link Called} and {@link Replied} are also its outputs. */
 sealed interface Event {
@@ -30,4 +33,10 @@ sealed interface Event {
 
     /** A deposed coordinator or leader learns of its successor. */
     record Resigned() implements Event {}
+
+    /** A leader has noted the offsets of groups or its end for a cut; the other value is null. */
+    record Noted(int role, Notes.Groups groups, Cut.End end) implements Event {}
+
+    /** The controllers tell a cut the leader epoch of each role. */
+    record Confirmed(List<Integer> epochs) implements Event {}
 }

@@ -14,6 +14,8 @@ enum Fault {
     TIMEOUT("T"),
     /** The deadlines of a leader pass: it refuses the waiting batches and doubts its registrations. */
     WAIT("W"),
+    /** The hold of a cut reaches its deadline before the release. */
+    HOLD("H"),
     /** A second incarnation of the client starts, and the first one continues. */
     RESTART("R"),
     /** A request reaches a deposed coordinator or leader. */

@@ -24,6 +24,11 @@ abstract class LogNode extends Node {
     /** True if the node waits for the end of a pause before a retry. */
     abstract boolean pauses();
 
+    /** True once the entries of earlier epochs are committed. Until then a leader names no end (R3.22), and loads no groups. */
+    final boolean reachedOwnEpoch() {
+        return highWatermark == log.size() || log.get(highWatermark).epoch() == address.epoch();
+    }
+
     final void append(Object value) {
         log.add(new Entry(address.epoch(), value));
     }

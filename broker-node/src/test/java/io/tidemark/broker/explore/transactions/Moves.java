@@ -1,5 +1,7 @@
 package io.tidemark.broker.explore.transactions;
 
+import io.tidemark.broker.core.cut.Cutter;
+import io.tidemark.broker.core.transaction.CommitHold;
 import io.tidemark.broker.core.transaction.Leaders;
 import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.core.transaction.TransactionSettings;
@@ -41,6 +43,7 @@ final class Moves {
             all.elections(role, leaders);
         }
         all.ofClients();
+        world.cutters().forEach(all::ofCutter);
         return all.moves;
     }
 
@@ -103,6 +106,7 @@ final class Moves {
         if (node instanceof CoordinatorNode coordinator) {
             metadata(coordinator);
             timeout(coordinator);
+            endOfHold(coordinator);
         } else {
             long longestMs = TransactionSettings.DEFAULTS.maxTimeoutMs();
             fault(Fault.WAIT, next -> next.tell(node.address, new Event.Ticked(longestMs)));
@@ -203,5 +207,31 @@ final class Moves {
         fault(
                 Fault.RESTART,
                 next -> next.start(new ClientNode.Launched(1, Producer.NONE, next.bounds.newClient(), List.of(1))));
+    }
+
+    /** A deposed leader may take the note any number of times: the cut itself must notice that. */
+    private void ofCutter(CutterNode cutter) {
+        if (cutter.action instanceof Cutter.Confirm) {
+            due(next -> Cuts.finish(next, cutter.address));
+        }
+        for (int role : cutter.awaited) {
+            for (LogNode leader : world.leaders(role)) {
+                if (!leader.resigned() && (leader.reachedOwnEpoch() || world.bounds.flaw() == Bounds.Flaw.EARLY_NOTE)) {
+                    due(next -> next.tell(cutter.address, Cuts.note(next, cutter, leader)));
+                }
+            }
+        }
+    }
+
+    /** A hold that no cut will release is bound to reach its deadline. */
+    private void endOfHold(CoordinatorNode node) {
+        if (node.holdsCommits()) {
+            Consumer<World> tick = next -> next.tell(node.address, new Event.Ticked(CommitHold.LONGEST_MS));
+            if (world.hadFault() && world.cutters().stream().allMatch(cutter -> cutter.action == null)) {
+                due(tick);
+            } else {
+                fault(Fault.HOLD, tick);
+            }
+        }
     }
 }

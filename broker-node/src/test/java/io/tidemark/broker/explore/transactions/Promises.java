@@ -148,7 +148,7 @@ final class Promises {
                 batch);
     }
 
-    private static void require(boolean holds, String format, Object... arguments) {
+    static void require(boolean holds, String format, Object... arguments) {
         if (!holds) {
             throw new Breach(String.format(format, arguments));
         }

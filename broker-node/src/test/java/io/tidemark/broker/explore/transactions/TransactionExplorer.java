@@ -139,6 +139,8 @@ public final class TransactionExplorer {
             for (int move : way) {
                 world = Moves.of(world).get(move).from(world);
             }
+        } catch (Breach e) {
+            story.add("the cut is checked");
         } catch (RuntimeException e) {
             story.add("the next event fails at " + Arrays.toString(e.getStackTrace()));
         }

@@ -71,6 +71,9 @@ final class World {
         }
         List<Integer> plan = bounds.second() == 0 ? List.of(2) : List.of(2, bounds.second());
         start(new ClientNode.Launched(0, producer, bounds.newClient(), plan));
+        for (int cut = 0; cut < bounds.cuts(); cut++) {
+            start(new CutterNode.Launched(cut, bounds.flaw()));
+        }
     }
 
     /** Creates a copy for the next move. */
@@ -115,6 +118,10 @@ final class World {
         return left(fault) > 0;
     }
 
+    boolean hadFault() {
+        return faultsLeft < bounds.most();
+    }
+
     void spend(Fault fault) {
         left[fault.ordinal()]--;
         faultsLeft -= fault.followsElection() ? 0 : 1;
@@ -145,13 +152,21 @@ final class World {
     }
 
     List<ClientNode> clients() {
-        List<ClientNode> clients = new ArrayList<>(2);
+        return all(ClientNode.class);
+    }
+
+    List<CutterNode> cutters() {
+        return all(CutterNode.class);
+    }
+
+    private <N> List<N> all(Class<N> kind) {
+        List<N> found = new ArrayList<>(2);
         for (NodeStates.State state : nodes) {
-            if (state.node instanceof ClientNode client) {
-                clients.add(client);
+            if (kind.isInstance(state.node)) {
+                found.add(kind.cast(state.node));
             }
         }
-        return clients;
+        return found;
     }
 
     /** Returns -1 if the node is gone. */
@@ -183,7 +198,7 @@ final class World {
     void simplify() {
         forgetResigned();
         flights.removeIf(flight -> flight.phase() == Flight.Phase.ANSWERED && isIgnored(flight));
-        boolean deposed = nodes.size() > replicated.length + clients().size();
+        boolean deposed = nodes.size() > replicated.length + clients().size() + bounds.cuts();
         if (!deposed && !allows(Fault.COORDINATOR) && !allows(Fault.LEADER)) {
             left[Fault.STALE.ordinal()] = 0;
         }
@@ -258,11 +273,11 @@ final class World {
         return false;
     }
 
-    /** A client gets its answers at once: it reacts only with calls, and these may be delayed. */
+    /** A client or a cutter gets its answers at once: it reacts only with calls, and these may be delayed. */
     private void reply(Event.Replied replied) {
         if (flights.remove(Flight.of(Flight.Phase.RECEIVED, replied.call()))) {
             Address sender = states.calls.get(replied.call()).sender();
-            if (sender.role() == Address.CLIENT) {
+            if (sender.role() >= Address.CLIENT) {
                 tell(sender, replied);
             } else {
                 flights.add(new Flight(Flight.Phase.ANSWERED, replied.call(), replied.answer()));
