@@ -5,7 +5,6 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.FenceReasons;
 import io.tidemark.model.metadata.MetadataEntry;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
@@ -167,7 +166,7 @@ final class Controllers {
 
         private void duties() {
             if (applied.level() == 0) {
-                submitOwn(new QuorumCommand.Bootstrap(MetadataLevel.LATEST, Map.of()));
+                submitOwn(new QuorumCommand.Bootstrap(level, Map.of()));
                 return;
             }
             List<QuorumCommand.BrokerRef> expired = decisions.expired(term, applied, queue.mono());
@@ -200,6 +199,7 @@ final class Controllers {
     private final Trace trace;
     private final Chance chance;
     private final Observer observer;
+    private final int level;
     private final List<Controller> all = new ArrayList<>();
     private final List<Entry> log = new ArrayList<>();
     private final Map<Integer, Long> wallOffsetMs = new HashMap<>();
@@ -213,7 +213,9 @@ final class Controllers {
     private long slowApply = 4_000;
     private boolean paused;
 
-    Controllers(EventQueue queue, Trace trace, Chance chance, Observer observer) {
+    /** @param level the metadata level at which the cluster begins and stays */
+    Controllers(EventQueue queue, Trace trace, Chance chance, Observer observer, int level) {
+        this.level = level;
         this.queue = queue;
         this.trace = trace;
         this.chance = chance;

@@ -35,7 +35,7 @@ final class SimCoordinators {
                 process::image,
                 partitions,
                 new ProducerIdSource(quorum, process.id(), process::brokerEpoch),
-                // Simulated clusters begin at the latest level, so no controller is asked for its own.
+                // Simulated clusters begin at a level with transactions, so no controller is asked for its own.
                 new TransactionLevel(process.id(), process::image, quorum, null),
                 // The operator creates the topic.
                 image -> {},

@@ -3,6 +3,7 @@ package io.tidemark.broker.sim;
 import com.google.common.collect.Lists;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
@@ -171,7 +172,7 @@ final class Simulation {
         this.profile = change.apply(plot == null ? drawn : drawn.quiet().withMinIsr(2));
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
-        this.controllers = new Controllers(queue, trace, chance.fork(), checks);
+        this.controllers = new Controllers(queue, trace, chance.fork(), checks, MetadataLevel.DISKS);
         for (int id = 1; id <= profile.brokers(); id++) {
             machines.add(new Machine(this, id, chance.fork()));
         }
