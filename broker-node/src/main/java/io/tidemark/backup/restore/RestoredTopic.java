@@ -1,0 +1,65 @@
+package io.tidemark.backup.restore;
+
+import io.tidemark.backup.format.Contents.GroupOffset;
+import io.tidemark.model.metadata.BackupOrder.NewCopy;
+import io.tidemark.model.metadata.BackupOrder.Target;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+
+/** One topic of a {@link Restore}: its source, the topic that it becomes, and what the restore has learned of both. */
+public final class RestoredTopic {
+    public final Source source;
+    public final NewCopy copy;
+    /** The offsets that groups get. */
+    public final List<GroupOffset> offsets;
+
+    /** The newest description from a broker; null before the first. */
+    Target target;
+    /** The description from before the leaders last confirmed their logs; null before they have. */
+    Target confirmed;
+    /** The topic has a record that is at least this old, if it has any. */
+    long oldestMs;
+
+    public RestoredTopic(Source source, NewCopy copy, List<GroupOffset> offsets) {
+        this.source = source;
+        this.copy = copy;
+        this.offsets = offsets;
+        this.oldestMs = source.catalog().summary().timeMs();
+    }
+
+    /** Returns the new topic id, once {@link Restore#fill} has created the topic. */
+    public Uuid id() {
+        return Uuid.fromString(target.id());
+    }
+
+    /** Ignores a description that lags behind an earlier one, or that shows the topic while it is being created. */
+    void learn(Target described) {
+        if (described.leaders().size() == copy.partitions()
+                && (target == null || described.epochSum() >= target.epochSum())) {
+            target = described;
+        }
+    }
+
+    /** False if the partition's leader may have changed since it confirmed the log. A new one may have fewer records. */
+    boolean isConfirmed(int partition) {
+        return confirmed != null
+                && confirmed
+                        .leaderEpochs()
+                        .get(partition)
+                        .equals(target.leaderEpochs().get(partition));
+    }
+
+    /** True if the topic has records that its retention does not keep at that time (W10). */
+    public boolean exceedsRetention(long timeMs) {
+        Map<String, String> settings = new HashMap<>(source.catalog().contents().topicDefaults());
+        settings.putAll(copy.configs());
+        long keptMs = Long.parseLong(settings.getOrDefault("retention.ms", "-1").strip());
+        long keptBytes =
+                Long.parseLong(settings.getOrDefault("retention.bytes", "-1").strip());
+        boolean tooOld = keptMs >= 0 && source.bytes() > 0 && timeMs - oldestMs > keptMs;
+        boolean tooLarge = keptBytes >= 0 && source.sizes().anyMatch(size -> size > keptBytes);
+        return settings.getOrDefault("cleanup.policy", "delete").contains("delete") && (tooOld || tooLarge);
+    }
+}
