@@ -17,7 +17,7 @@ values at an uninstall, and at an upgrade that sets one without --reuse-values.
 {{- $labels := dig "metadata" "labels" dict . }}{{ $claim := .metadata.name }}{{ $id := splitList "-" $claim | last | atoi }}
 {{- $hasVolumes = or $hasVolumes (has $claim $claims) }}
 {{- if and (deepEqual $labels (merge dict $own $labels)) (not (has $claim $claims)) (or $.Release.IsInstall (has $id $ids)) }}
-{{- fail (printf "the cluster would start without its volumes, such as %s. Repeat the earlier values of brokers, combined, pools and disks; delete the claim only if its broker is retired or its disk drained" $claim) }}
+{{- fail (printf "the cluster would start without its volumes, such as %s. Repeat the earlier values of brokers, combined, pools and disks (an upgrade keeps them with --reuse-values); delete the claim only if its broker is retired or its disk drained" $claim) }}
 {{- end }}
 {{- end }}
 
@@ -47,7 +47,7 @@ values at an uninstall, and at an upgrade that sets one without --reuse-values.
 {{- end }}
 {{- range lookup "v1" "ConfigMap" .Release.Namespace $kept | dig "data" "keys" "" | splitList "," | compact }}
 {{- if and $hasVolumes (not (has . $guarded)) }}
-{{- fail (printf "%s would return to its default, which can delete or expose records. Repeat your earlier values; if you want the default, delete the ConfigMap %s first" (replace "authorizer.class.name" "adminPassword.secret" .) $kept) }}
+{{- fail (printf "%s would return to its default, which can delete or expose records. Repeat your earlier values, also those of a failed upgrade; if you want the default, delete the ConfigMap %s first" (replace "authorizer.class.name" "adminPassword.secret" .) $kept) }}
 {{- end }}
 {{- end }}
 apiVersion: v1
