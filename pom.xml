@@ -50,6 +50,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <log4j.version>2.26.1</log4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <aws.version>2.59.7</aws.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
     <!-- At least 2.21.8, which mends CVE-2026-110879; of the same line as the one that Kafka's jars bring. -->

@@ -240,6 +240,35 @@
       <artifactId>jose4j</artifactId>
       <version>0.9.7</version>
     </dependency>
+    <!-- Stores in S3; sts serves the roles of profiles and pods. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <version>${aws.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <version>${aws.version}</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>apache5-client</artifactId>
+      <version>${aws.version}</version>
+    </dependency>
     <!-- A Kerberos server for the tests of GSSAPI. -->
     <dependency>
       <groupId>org.apache.kerby</groupId>
@@ -328,6 +357,7 @@
 
   <properties>
     <jmh.version>1.37</jmh.version>
+    <s3.groups>software.amazon.awssdk,org.apache.httpcomponents,org.reactivestreams</s3.groups>
   </properties>
 
   <build>
@@ -422,7 +452,8 @@
                   <flattenmapper/>
                 </pathconvert>
                 <delete>
-                  <fileset dir="${project.build.directory}/lib" excludes="${needed.jars}" erroronmissingdir="false"/>
+                  <fileset dir="${project.build.directory}/lib" includes="*" excludes="${needed.jars}" erroronmissingdir="false"/>
+                  <fileset dir="${project.build.directory}/lib/s3" excludes="${needed.jars}" erroronmissingdir="false"/>
                   <fileset dir="${project.build.directory}" includes="${project.artifactId}-*.jar" excludes="${project.build.finalName}.jar"/>
                 </delete>
               </target>
@@ -477,7 +508,21 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>${s3.groups}</excludeGroupIds>
               <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Only "tidemark backup" gets these jars. Nodes would keep them all open, and the JUnit library needs none. -->
+            <id>lib-s3</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/lib/s3</outputDirectory>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>${s3.groups}</includeGroupIds>
             </configuration>
           </execution>
         </executions>

@@ -122,6 +122,7 @@ pack_entry() {
     for jar in "${entry%'*'}"*.jar; do
       cp "$jar" "$top/lib/"
     done
+    [[ $form == junit || ! -d ${entry%'*'}s3 ]] || cp -R "${entry%'*'}s3" "$top/lib/"
   elif [[ -d $entry ]]; then
     # Named after the module, because every folder is called target/classes.
     jar=$top/lib/classes-$number-$(basename "$(dirname "$(dirname "$(cd "$entry" && pwd)")")").jar

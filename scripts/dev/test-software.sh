@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks and installs the software that some tests need besides a JDK, Maven and bash: clients of other languages, hosts
-# on this machine, a browser, Prometheus, sslscan. Without it these tests are skipped, and the build names them at the
-# end.
+# on this machine, a browser, Prometheus, sslscan, S3 servers. Without it these tests are skipped, and the build names
+# them at the end.
 #
 # usage: scripts/dev/test-software.sh install        installs all of it but Kubernetes (Debian, as root)
 #        scripts/dev/test-software.sh kubernetes     installs Kubernetes too, which takes 700 MB
@@ -12,9 +12,11 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs java-3 hosts sshd slow-disks small-disks faketime
-  browser browser-driver prometheus sslscan prlimit containers images cgroups shells loop-devices helm kubernetes)
+  browser browser-driver prometheus sslscan prlimit containers images cgroups shells loop-devices helm kubernetes
+  seaweedfs s3proxy)
 KAFKAJS_VERSION=2.2.4
 JAVA_3_VERSION=3.9.1
+S3PROXY_VERSION=2.6.0
 # Not below target: "mvn clean" must not remove it.
 CLIENTS=$ROOT/.clients
 CACHE=~/.cache/tidemark
@@ -97,6 +99,8 @@ check() {
       unshare --mount --net --pid --fork --mount-proc true 2>/dev/null || return $NOT_ALLOWED
       ;;
     helm) [[ -x $CACHE/helm/bin/helm ]] || return $MISSING ;;
+    seaweedfs) [[ -x $CACHE/seaweedfs/bin/weed ]] || return $MISSING ;;
+    s3proxy) [[ -s $CACHE/s3proxy/s3proxy-jar-with-dependencies.jar ]] || return $MISSING ;;
     kubernetes)
       [[ -x $CACHE/kubernetes/bin/kubelet ]] && has_pod_network && check helm && check images || return $MISSING
       check containers
@@ -123,12 +127,12 @@ install_prometheus() {
   rm -r "$directory"
 }
 
-# Kafka's last Java client whose transactions all have one epoch.
-install_java_3() {
+# Puts the jar of the artifact $2 into the folder $1.
+install_from_maven() {
   require_maven
-  mkdir -p "$CLIENTS/java-3"
-  (cd "$CLIENTS/java-3" && mvn -B -q -Dstyle.color=never org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy \
-    "-Dartifact=org.apache.kafka:kafka-clients:$JAVA_3_VERSION" -Dmdep.stripVersion "-DoutputDirectory=$PWD")
+  mkdir -p "$1"
+  (cd "$1" && mvn -B -q -Dstyle.color=never org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy \
+    "-Dartifact=$2" -Dmdep.stripVersion "-DoutputDirectory=$PWD")
 }
 
 # Installs packages that Debian lacks in the folder $1 of the cache.
@@ -179,7 +183,10 @@ install_all() {
     mkdir -p "$CLIENTS"
     npm install --silent --no-audit --no-fund --no-package-lock --prefix "$CLIENTS" "kafkajs@$KAFKAJS_VERSION"
   fi
-  check java-3 || install_java_3
+  # Kafka's last Java client whose transactions all have one epoch.
+  check java-3 || install_from_maven "$CLIENTS/java-3" "org.apache.kafka:kafka-clients:$JAVA_3_VERSION"
+  check s3proxy || install_from_maven "$CACHE/s3proxy" "org.gaul:s3proxy:$S3PROXY_VERSION:jar:jar-with-dependencies"
+  check seaweedfs || install_from_conda_forge seaweedfs seaweedfs=4.18
   check helm || install_from_conda_forge helm kubernetes-helm=4
 }
 

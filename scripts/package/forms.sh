@@ -56,7 +56,7 @@ add_runtime() {
   "$top/runtime/bin/java" -Xshare:dump >/dev/null
   echo "removing the native libraries of other platforms" >&2
   rm -f "$top"/lib/{annotations,error_prone_annotations,j2objc-annotations,jspecify,jsr305,listenablefuture}-[0-9]*.jar
-  "$from/bin/java" -XX:TieredStopAtLevel=1 "$PARTS/OnePlatform.java" "$top"/lib/*.jar
+  find "$top/lib" -name '*.jar' -exec "$from/bin/java" -XX:TieredStopAtLevel=1 "$PARTS/OnePlatform.java" {} +
   cp -p "$PARTS/image.sh" "$top/bin/"
   echo "compressing" >&2
 }

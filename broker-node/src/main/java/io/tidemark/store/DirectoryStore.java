@@ -127,7 +127,8 @@ final class DirectoryStore implements Store {
                 BasicFileAttributes found = attributes(child);
                 if (found != null && found.isRegularFile()) {
                     files.add(new Entry(name, found.size()));
-                } else if (found != null && found.isDirectory() && Names.isLegal(name)) {
+                } else if (found != null && Names.isLegal(name)) {
+                    // This fails for a link. If it were left out, the caller would take its files for deleted.
                     files.addAll(filesBelow(name + "/"));
                 }
             }
@@ -231,7 +232,7 @@ final class DirectoryStore implements Store {
     }
 
     /** Java reports most errors of the system only as text. */
-    StoreException failure(String verb, String name, IOException cause) {
+    private StoreException failure(String verb, String name, IOException cause) {
         if (cause instanceof StoreException explained) {
             return explained;
         }

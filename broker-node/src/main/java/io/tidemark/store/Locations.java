@@ -3,6 +3,8 @@ package io.tidemark.store;
 import io.tidemark.store.StoreException.Kind;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Opens the store that a user names by a path or URL. */
@@ -10,10 +12,33 @@ final class Locations {
     /** Also matches a mistyped URL such as {@code s3:/bucket}, which must not become a local directory. */
     private static final Pattern URL = Pattern.compile("(?i)s3:|file:|[a-z][a-z0-9+.-]+:/");
 
+    /** Has the bucket and the prefix. Servers disagree about the parts "." and "..". */
+    private static final Pattern BUCKET =
+            Pattern.compile("s3://(\\w[\\w.-]*)/((?:(?!\\.\\.?/)[\\p{Print}&&[^/?#]]+/)*)");
+
+    /** Leaves room for the longest name in a key of 1,024 bytes. */
+    private static final int LONGEST_URL = 320;
+
     private Locations() {}
 
     static Store open(String location, boolean create) throws StoreException {
-        return DirectoryStore.open(directory(location), create);
+        return location.startsWith("s3:")
+                ? bucket(location, System.getenv(), Patience.USUAL)
+                : DirectoryStore.open(directory(location), create);
+    }
+
+    /** Only this loads the AWS SDK, so a directory works without its jars. */
+    static Store bucket(String location, Map<String, String> environment, Patience patience) throws StoreException {
+        Matcher url = BUCKET.matcher(location.endsWith("/") ? location : location + "/");
+        if (location.length() > LONGEST_URL || !url.matches()) {
+            throw malformed();
+        }
+        try {
+            return S3Store.open(url.group(1), url.group(2), environment, patience);
+        } catch (NoClassDefFoundError e) {
+            throw new StoreException(
+                    Kind.INVALID, "S3 needs the jars of the folder lib/s3. Add them to the class path.", e);
+        }
     }
 
     private static Path directory(String location) throws StoreException {

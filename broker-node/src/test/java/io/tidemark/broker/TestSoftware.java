@@ -42,10 +42,14 @@ public enum TestSoftware {
     SHELLS("shells"),
     BROWSER("browser"),
     BROWSER_DRIVER("browser-driver"),
+    /** A complete S3 server. */
+    SEAWEEDFS("seaweedfs"),
+    /** An S3 server that lacks many features. */
+    S3PROXY("s3proxy"),
     HELM("helm"),
     PROMETHEUS("prometheus");
 
-    /** Has a folder for Helm and one for Kubernetes, which are not on the PATH. */
+    /** Has folders for Helm, Kubernetes and the S3 servers, which are not on the PATH. */
     public static final Path CACHE = Path.of(System.getProperty("user.home"), ".cache/tidemark");
 
     private static final Path SCRIPT =

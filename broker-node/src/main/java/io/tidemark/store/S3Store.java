@@ -1,0 +1,214 @@
+package io.tidemark.store;
+
+import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
+import com.google.common.io.ByteStreams;
+import io.tidemark.store.StoreException.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
+
+/**
+ * A store in an S3 bucket, below a prefix. It uses only four plain requests, which also weak servers implement: no
+ * multipart upload, no deletion of several keys, no condition (H2). {@link Patience} bounds and repeats each of them.
+ */
+final class S3Store implements Store {
+    private static final int RANGE_BEHIND_THE_END = 416;
+    private static final int KEYS_PER_PAGE = 1_000;
+
+    /** The deadline of a read assumes at most this size, because the size of a whole file is unknown. */
+    private static final int LARGE_FILE_BYTES = 128 << 20;
+
+    private final String bucket;
+    /** Is empty, or ends with a slash. */
+    private final String prefix;
+    /** Names the server in messages. */
+    private final String server;
+
+    private final Patience patience;
+    private final S3Client client;
+
+    private interface Call<T> {
+        T send(AwsRequestOverrideConfiguration deadline) throws StoreException;
+    }
+
+    private S3Store(String bucket, String prefix, S3Settings settings, Patience patience) throws StoreException {
+        this.bucket = bucket;
+        this.prefix = prefix;
+        this.patience = patience;
+        try {
+            server = Objects.toString(settings.endpoint(), "Amazon S3");
+            AwsCredentialsProvider credentials = settings.credentials();
+            // A role or a program that gives no credentials must not look like an outage of S3.
+            credentials.resolveCredentials();
+            client = settings.client(credentials, patience.silence());
+        } catch (RuntimeException e) {
+            throw new StoreException(
+                    Kind.INVALID,
+                    "Cannot log in to S3: " + e.getMessage() + " Check the variables AWS_* and the AWS profile.",
+                    e);
+        }
+    }
+
+    /** Asks the server once, so that a wrong setting shows at once. Some servers would create a mistyped bucket at a put. */
+    static Store open(String bucket, String prefix, Map<String, String> environment, Patience patience)
+            throws StoreException {
+        S3Store store = new S3Store(bucket, prefix, new S3Settings(environment), patience);
+        try {
+            store.page("", null, 1, patience.atFirst());
+            return store;
+        } catch (StoreException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public String location() {
+        return ("s3://" + bucket + "/" + prefix).replaceFirst("/$", "");
+    }
+
+    @Override
+    public void put(String name, ByteBuffer content) throws StoreException {
+        String key = prefix + Names.file(name);
+        String md5 = md5(content);
+        RequestBody body = RequestBody.fromContentProvider(
+                () -> new ByteBufferBackedInputStream(content.duplicate()),
+                content.remaining(),
+                "application/octet-stream");
+        call(
+                cannot("write", name),
+                content.remaining(),
+                patience,
+                deadline -> client.putObject(
+                        put -> put.bucket(bucket).key(key).contentMD5(md5).overrideConfiguration(deadline), body));
+    }
+
+    private static String md5(ByteBuffer content) {
+        try {
+            return Md5Utils.md5AsBase64(new ByteBufferBackedInputStream(content.duplicate()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public ByteBuffer get(String name, long position, int length) throws StoreException {
+        String key = prefix + Names.file(name);
+        String range = position == 0 && length == Integer.MAX_VALUE
+                ? null
+                : "bytes=" + position + "-" + (position + length - 1);
+        return call(cannot("read", name), Math.min(length, LARGE_FILE_BYTES), patience, deadline -> {
+            try {
+                return client.getObject(
+                        get -> get.bucket(bucket).key(key).range(range).overrideConfiguration(deadline),
+                        (answer, body) -> read(answer, body, position, length));
+            } catch (S3Exception e) {
+                if (e.statusCode() == RANGE_BEHIND_THE_END) {
+                    return ByteBuffer.allocate(0);
+                } else if (S3Failures.code(e).equals("NoSuchKey")) {
+                    throw StoreException.noFile(this, name);
+                }
+                throw e;
+            }
+        });
+    }
+
+    private static ByteBuffer read(GetObjectResponse answer, InputStream body, long position, int length)
+            throws IOException {
+        // HTTP lets a server ignore the range, and send the whole file.
+        long unwanted = answer.contentRange() == null ? ByteStreams.exhaust(ByteStreams.limit(body, position)) : 0;
+        if (answer.contentLength() == null) {
+            return ByteBuffer.wrap(body.readNBytes(length));
+        }
+        byte[] content = new byte[(int) Math.min(length, answer.contentLength() - unwanted)];
+        ByteStreams.readFully(body, content);
+        return ByteBuffer.wrap(content);
+    }
+
+    @Override
+    public List<Entry> list(String folder) throws StoreException {
+        List<Entry> files = new ArrayList<>();
+        String token = null;
+        do {
+            ListObjectsV2Response page = page(Names.folder(folder), token, KEYS_PER_PAGE, patience);
+            page.contents().stream()
+                    .filter(object -> object.key().startsWith(prefix + folder))
+                    .map(object -> new Entry(object.key().substring(prefix.length()), object.size()))
+                    .filter(file -> Names.isLegal(file.name()))
+                    .forEach(files::add);
+            token = page.isTruncated() ? page.nextContinuationToken() : null;
+        } while (token != null);
+        return files;
+    }
+
+    /** Refuses a page that neither ends the listing nor continues it, since the caller would take files for missing. */
+    private ListObjectsV2Response page(String folder, String token, int keys, Patience limits) throws StoreException {
+        ListObjectsV2Response page = call(
+                cannot("list", folder),
+                0,
+                limits,
+                deadline -> client.listObjectsV2(list -> list.bucket(bucket)
+                        .prefix(prefix + folder)
+                        .continuationToken(token)
+                        .maxKeys(keys)
+                        .overrideConfiguration(deadline)));
+        String next = page.nextContinuationToken();
+        if (page.isTruncated() == null || (page.isTruncated() && (next == null || next.equals(token)))) {
+            throw new StoreException(
+                    Kind.INVALID,
+                    cannot("list", folder) + ": the answer is not a listing of ListObjectsV2. "
+                            + S3Failures.CHECK_ENDPOINT);
+        }
+        return page;
+    }
+
+    @Override
+    public void delete(String name) throws StoreException {
+        String key = prefix + Names.file(name);
+        call(cannot("delete", name), 0, patience, deadline -> {
+            try {
+                return client.deleteObject(
+                        delete -> delete.bucket(bucket).key(key).overrideConfiguration(deadline));
+            } catch (NoSuchKeyException e) {
+                // Amazon reports success for a missing key, but not every server does.
+                return null;
+            }
+        });
+    }
+
+    private String cannot(String verb, String name) {
+        return "Cannot " + verb + " " + location() + "/" + name + " at " + server;
+    }
+
+    private static <T> T call(String what, int bytes, Patience limits, Call<T> call) throws StoreException {
+        AwsRequestOverrideConfiguration deadline = AwsRequestOverrideConfiguration.builder()
+                .apiCallTimeout(limits.forBytes(bytes))
+                .build();
+        return limits.retry(() -> {
+            try {
+                return call.send(deadline);
+            } catch (RuntimeException e) {
+                throw S3Failures.explain(what, e);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
