@@ -207,6 +207,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void rulesOfCutsArePure() {
+        isPure("core.cut");
+    }
+
+    @Test
     void rulesOfShareGroupsArePure() {
         isPure("core.share");
     }
@@ -277,6 +282,7 @@ class ArchitectureTest {
                 .check(MAIN);
         uses("coordinator.share", with(PARTITIONS, "coordinator.state", "coordinator.group", "net", "net.peer"))
                 .check(MAIN);
+        uses("coordinator.cut", with(PARTITIONS, "core.cut", "coordinator.*")).check(MAIN);
         for (String api : List.of("api", "api.records", "api.admin", "api.groups", "api.transactions", "api.share")) {
             uses(api, with(PARTITIONS, "api", "security.access", "net", "disks", "coordinator.*"))
                     .check(MAIN);

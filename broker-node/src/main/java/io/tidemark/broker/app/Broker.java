@@ -130,6 +130,7 @@ public final class Broker {
         ConnectionLimits limits = parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
+        parts.add(new CutWiring(broker, quorum.link(), loops, coordinators, network));
         parts.add(new TelemetryWiring(broker));
         LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
         FigureWiring figures = parts.add(new FigureWiring(broker, partitions, coordinators, network));

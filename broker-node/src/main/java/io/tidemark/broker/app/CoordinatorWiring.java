@@ -97,6 +97,10 @@ final class CoordinatorWiring implements Part {
         return groups;
     }
 
+    Transactions transactions() {
+        return transactions;
+    }
+
     GroupConfigs groupConfigs() {
         return groups.configs();
     }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.coordinator.group;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import io.tidemark.model.MonoTime;
 import io.tidemark.node.MonoClock;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
@@ -21,7 +23,7 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Reads the offsets of all groups that this broker coordinates, for the measurement of their lag. Blocks; one thread at
+ * Reads the offsets of all groups that this broker coordinates, for the measurement of their lag and for cuts. Blocks; one thread at
  * a time. After a failed write, Kafka's coordinator lists the entries that it has reverted twice, so repetitions are
  * dropped.
  */
@@ -32,7 +34,11 @@ public final class CommittedOffsets {
     private static final int GROUPS_AT_A_TIME = 100;
 
     /** @param unfinished the records that a share group has yet to finish; Long.MAX_VALUE for other groups */
-    public record Offset(String topic, int partition, long offset, long unfinished) {}
+    public record Offset(String topic, int partition, long offset, long unfinished, int leaderEpoch, String metadata) {
+        public Offset(String topic, int partition, long offset, long unfinished) {
+            this(topic, partition, offset, unfinished, -1, "");
+        }
+    }
 
     /** @param known false if the offsets cannot be read now: the partitions of the last reading then have the offset -1 */
     public record Group(String id, String type, String state, boolean known, List<Offset> offsets) {}
@@ -51,6 +57,11 @@ public final class CommittedOffsets {
     }
 
     public Reading read() {
+        return read(type -> true);
+    }
+
+    /** Reads only the groups of some types, such as "share". */
+    public Reading read(Predicate<String> types) {
         GroupCoordinator coordinator = groups.coordinator().orElse(null);
         if (coordinator == null) {
             return new Reading(List.of(), true);
@@ -59,7 +70,12 @@ public final class CommittedOffsets {
         ListGroupsResponseData list = orNull(coordinator.listGroups(self, new ListGroupsRequestData()))
                 .join();
         boolean complete = list != null && list.errorCode() == Errors.NONE.code();
-        listed = complete ? list.groups().stream().distinct().toList() : listed;
+        listed = complete
+                ? list.groups().stream()
+                        .filter(group -> types.test(group.groupType()))
+                        .distinct()
+                        .toList()
+                : listed;
         List<Group> found = new ArrayList<>();
         MonoTime deadline = MonoClock.SYSTEM.now().plus(PATIENCE_MS);
         for (List<ListedGroup> some : Lists.partition(listed, GROUPS_AT_A_TIME)) {
@@ -112,8 +128,13 @@ public final class CommittedOffsets {
         return group.topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .filter(row -> row.committedOffset() >= 0)
-                        .map(row ->
-                                new Offset(topic.name(), row.partitionIndex(), row.committedOffset(), Long.MAX_VALUE)))
+                        .map(row -> new Offset(
+                                topic.name(),
+                                row.partitionIndex(),
+                                row.committedOffset(),
+                                Long.MAX_VALUE,
+                                row.committedLeaderEpoch(),
+                                Strings.nullToEmpty(row.metadata()))))
                 .toList();
     }
 

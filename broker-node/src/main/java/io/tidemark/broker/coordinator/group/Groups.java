@@ -117,6 +117,11 @@ public final class Groups implements AutoCloseable {
         return hosted.coordinator();
     }
 
+    /** For questions about loads and metadata only. */
+    public HostedCoordinator<?> hosted() {
+        return hosted;
+    }
+
     /** True if groups may use the consumer protocol; otherwise only the classic protocol is available. */
     public boolean offersConsumerProtocol() {
         return settings.consumerProtocol();

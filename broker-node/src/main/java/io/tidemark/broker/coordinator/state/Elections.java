@@ -34,6 +34,8 @@ final class Elections {
         /** The reason why the groups are not served; null if none is known. */
         private String problem;
 
+        private boolean loaded;
+
         private Attempt(int partition, int epoch) {
             this.partition = partition;
             this.epoch = epoch;
@@ -103,8 +105,14 @@ final class Elections {
     synchronized void succeeded(Attempt attempt, Runnable report) {
         if (counts(attempt)) {
             attempt.problem = null;
+            attempt.loaded = true;
             report.run();
         }
+    }
+
+    /** Returns the attempts that count and have succeeded. */
+    synchronized List<Attempt> loaded() {
+        return current.values().stream().filter(attempt -> attempt.loaded).toList();
     }
 
     /** Notes why a load that goes on makes no progress. */
@@ -116,6 +124,7 @@ final class Elections {
         if (!counts(attempt)) {
             return;
         }
+        attempt.loaded = false;
         // A partition learns of a new leader epoch a moment before the coordinator does.
         boolean expected = cause instanceof NotLeaderOrFollowerException && attempt.retryMs == FIRST_RETRY_MS;
         String problem = "their load failed and is retried: " + cause;

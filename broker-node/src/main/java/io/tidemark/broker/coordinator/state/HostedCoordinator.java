@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataDelta;
 import org.slf4j.Logger;
@@ -95,6 +96,15 @@ public final class HostedCoordinator<C> implements AutoCloseable {
     /** Returns the last image that the coordinator has applied. */
     public ClusterImage told() {
         return told;
+    }
+
+    /** Returns a view of the leader epoch of each partition that is loaded now, for as long as that load counts. */
+    public Supplier<Map<Integer, Integer>> watchLoaded() {
+        Elections own = elections;
+        List<Elections.Attempt> before = own.loaded();
+        return () -> own.loaded().stream()
+                .filter(before::contains)
+                .collect(Collectors.toMap(one -> one.partition, one -> one.epoch));
     }
 
     /** Returns a line for each partition that this broker leads and fails to load. */

@@ -20,7 +20,9 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * Runs the {@link Coordinator} of one partition of {@code __transaction_state} for one leader epoch, on the loop of
@@ -103,13 +105,35 @@ public final class CoordinatorHost implements MarkListener {
     }
 
     void submit(Request request, Consumer<Answer> then) {
+        ask(token -> new CoordinatorEvent.Requested(token, request), then);
+    }
+
+    /** Completes, on the loop, when the cut has its hold or cannot get it (W4). */
+    public CompletableFuture<Boolean> holdCommits(long cut) {
+        return unavailable() == ErrorCode.NONE
+                ? succeeds(token -> new CoordinatorEvent.HoldCommits(token, cut))
+                : CompletableFuture.completedFuture(false);
+    }
+
+    /** Completes, on the loop, with true if the cut has had its hold until now. */
+    public CompletableFuture<Boolean> releaseCommits(long cut) {
+        return succeeds(token -> new CoordinatorEvent.ReleaseCommits(token, cut));
+    }
+
+    private CompletableFuture<Boolean> succeeds(LongFunction<CoordinatorEvent> withToken) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        ask(withToken, answer -> result.complete(answer.error() == ErrorCode.NONE));
+        return result;
+    }
+
+    private void ask(LongFunction<CoordinatorEvent> withToken, Consumer<Answer> then) {
         if (coordinator == null) {
             then.accept(Answer.undecided(unavailable()));
             return;
         }
         long token = loop.nextToken();
         requests.put(token, then);
-        tell(new CoordinatorEvent.Requested(token, request));
+        tell(withToken.apply(token));
     }
 
     /** The reason why there is nothing to ask; NONE if {@link #coordinator} may be called. */
@@ -123,6 +147,10 @@ public final class CoordinatorHost implements MarkListener {
                         || partition.replica().mayGiveWay()
                 ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
                 : ErrorCode.NONE;
+    }
+
+    public int epoch() {
+        return epoch;
     }
 
     public LogName name() {

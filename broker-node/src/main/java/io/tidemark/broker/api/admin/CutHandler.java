@@ -1,0 +1,31 @@
+package io.tidemark.broker.api.admin;
+
+import io.tidemark.broker.api.OwnHandler;
+import io.tidemark.broker.coordinator.cut.CutDriver;
+import io.tidemark.broker.security.access.Rights;
+import io.tidemark.model.Cut;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Answers the backup tool's request for a cut ({@link OwnResource#CUT}). */
+public record CutHandler(Supplier<ClusterImage> image, CutDriver driver) implements OwnHandler {
+    /** A cut delays commits, and names all groups. A client that may alter the cluster could grant itself any right. */
+    @Override
+    public void authorize(Rights rights, AclOperation operation) {
+        OwnHandler.super.authorize(rights, AclOperation.ALTER);
+    }
+
+    @Override
+    public CompletionStage<Cut> describe(Rights rights, Map<String, String> parameters) {
+        int level = image.get().level();
+        if (level < MetadataLevel.BACKUPS) {
+            throw Errors.INVALID_REQUEST.exception(MetadataLevel.backupProblem(level));
+        }
+        return driver.take();
+    }
+}
