@@ -5,17 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.console.ConsoleClient;
+import io.tidemark.model.metadata.CopyState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The last release sets up a secured cluster whose brokers have two disks. The cluster is upgraded machine by machine, and
- * then goes back as a whole. Meanwhile clients write records, a compacted topic and transactions. Between the steps, users
+ * then goes back as a whole. In the end it is upgraded again, and gets the latest metadata level.
+ *
+ * <p>Meanwhile clients write records, a compacted topic and transactions. Between the steps, users
  * change, queues are worked on, logs move between disks, and each version restores a topic that the other has deleted.
  */
 @Tag("long")
@@ -67,6 +71,7 @@ class UpgradeTest {
                 // An older active controller, with newer followers and brokers.
                 upgrade.upgrade(2);
                 cluster.succeeds("quorum transfer 103");
+                upgrade.refusesToRaise();
                 kept.changeAndCheck();
 
                 upgrade.upgrade(3);
@@ -85,9 +90,29 @@ class UpgradeTest {
                 upgrade.awaitPreferredLeaders();
                 deletedAfter.restoreAndCheck();
                 kept.changeAndCheck();
+
+                Callable<?> commitAtNextLevel = load.whilePaused(() -> {
+                    cluster.succeeds("down");
+                    cluster.succeeds("up");
+                    upgrade.awaitPreferredLeaders();
+                    return load.openTransaction();
+                });
+                assertThat(producerIdAtRestart(admin)).isLessThan(CopyState.FIRST_UNIQUE_PRODUCER_ID);
+                upgrade.raise();
+                commitAtNextLevel.call();
+                Awaitility.await("the coordinator knows the level, and replaces the producer id (M21)")
+                        .atMost(ProcessCluster.PATIENCE)
+                        .until(() -> producerIdAtRestart(admin) >= CopyState.FIRST_UNIQUE_PRODUCER_ID);
+                kept.changeAndCheck();
                 assertThat(load.acked(UpgradeLoad.PLAIN)).hasSizeGreaterThan(1000);
             }
         }
+    }
+
+    private static long producerIdAtRestart(Admin admin) throws Exception {
+        return admin.fenceProducers(List.of("restarted"))
+                .producerId("restarted")
+                .get();
     }
 
     /** Only broker 1 is upgraded. Each console asks the other brokers for their figures. */

@@ -27,9 +27,6 @@ public final class Versions {
     /** The releases by the highest metadata level that they read. */
     private static final Map<Integer, String> BY_LEVEL = Map.of(1, "0.1", 3, "0.2", 4, "0.3");
 
-    /** Versions after 0.3 have this level too, so it does not tell the version of a node without facts. */
-    private static final int SHARED_LEVEL = 4;
-
     private Versions() {}
 
     /** True if these facts, which may be null, tell the node's version. */
@@ -45,7 +42,7 @@ public final class Versions {
      */
     public static String of(NodeFacts facts, int level) {
         if (facts == null) {
-            return level < SHARED_LEVEL ? BY_LEVEL.get(level) : null;
+            return BY_LEVEL.get(level);
         }
         return isReported(facts) ? facts.version() : BY_LEVEL.getOrDefault(level, UNNUMBERED);
     }

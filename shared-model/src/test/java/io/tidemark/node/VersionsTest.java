@@ -14,7 +14,8 @@ class VersionsTest {
                           , 0,
                           , 1, 0.1
                           , 3, 0.2
-                          , 4,
+                          , 4, 0.3
+                          , 5,
             0.1.0-SNAPSHOT, 0, 0.1.0-SNAPSHOT
             0.1.0-SNAPSHOT, 2, 0.1.0-SNAPSHOT
             0.1.0-SNAPSHOT, 3, 0.2

@@ -54,7 +54,7 @@ final class TransactionWiring {
                 own.log().loadBytes(),
                 broker.image(),
                 partitions,
-                new ProducerIdSource(quorum, config.nodeId(), broker.epoch()),
+                new ProducerIdSource(quorum, config.nodeId(), broker.epoch(), broker.image()),
                 new TransactionLevel(config.nodeId(), broker.image(), quorum, quorum),
                 topic::create,
                 groups::endTransaction,

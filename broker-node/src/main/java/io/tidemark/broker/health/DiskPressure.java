@@ -127,10 +127,13 @@ public final class DiskPressure implements MetricSource {
                         .collect(Collectors.joining(", ", "Largest topics here: ", ". "));
     }
 
-    /** Gives a deleted topic the name that it had. */
+    /** Gives a hidden topic the name that users know. */
     static String known(String topic, ClusterImage image) {
         Deletion deletion = image.undo().deletion(HiddenName.idIn(topic));
-        return deletion == null ? topic : "the deleted topic " + deletion.name();
+        if (deletion == null) {
+            return topic;
+        }
+        return (deletion.fromBackup() ? "the unfinished restore of " : "the deleted topic ") + deletion.name();
     }
 
     private static Map<String, Topic> topics(PartitionLoop loop, Path directory) {

@@ -30,7 +30,7 @@ final class DeletedList extends ClientCommand {
                 topic.id(),
                 topic.partitions(),
                 Quantities.time(Math.max(0, nowMs - topic.deletedMs())) + " ago",
-                Quantities.time(Math.max(0, topic.untilMs() - nowMs)),
+                topic.restoring() ? "restoring" : Quantities.time(Math.max(0, topic.untilMs() - nowMs)),
                 topic.by()));
         return table.lines();
     }

@@ -39,6 +39,10 @@ final class TopicRestore extends ClientCommand {
         OwnCalls calls = new OwnCalls(cluster);
         List<DeletedTopic> found = calls.deleted(wanted);
         if (found.size() > 1) {
+            // At most one is the unfinished restore of a backup, which this command cannot end.
+            found = found.stream().filter(one -> !one.restoring()).toList();
+        }
+        if (found.size() > 1) {
             DeletedList.lines(found).forEach(terminal::note);
             throw new Failure(found.size() + " topics were deleted as " + wanted + "; name one by its id");
         }

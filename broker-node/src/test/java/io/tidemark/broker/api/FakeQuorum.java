@@ -8,6 +8,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
@@ -174,7 +175,7 @@ public final class FakeQuorum implements QuorumPort, QuorumMembership, MetadataW
         } else if (command instanceof QuorumCommand.CreatePartitions grow) {
             grow.topics().forEach(topic -> results.add(grow(topic, grow.validateOnly(), records)));
         } else if (command instanceof QuorumCommand.AllocateProducerIds allocate) {
-            long first = decided.nextProducerId();
+            long first = Math.max(decided.nextProducerId(), CopyState.lowestProducerId(decided.level()));
             records.add(
                     new MetadataRecord.ProducerIdsAllocated(allocate.brokerId(), allocate.brokerEpoch(), first + 1000));
             return new QuorumReply.ProducerIds(first, 1000);

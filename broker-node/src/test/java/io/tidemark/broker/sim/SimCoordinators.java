@@ -34,7 +34,7 @@ final class SimCoordinators {
                 LOAD_BYTES,
                 process::image,
                 partitions,
-                new ProducerIdSource(quorum, process.id(), process::brokerEpoch),
+                new ProducerIdSource(quorum, process.id(), process::brokerEpoch, process::image),
                 // Simulated clusters begin at a level with transactions, so no controller is asked for its own.
                 new TransactionLevel(process.id(), process::image, quorum, null),
                 // The operator creates the topic.

@@ -40,8 +40,8 @@ final class Backups {
     /** Keeps a wrong number from filling the heap of every node, entry after entry. */
     private static final int MAX_PARTITIONS = 200_000;
 
-    /** A new topic takes as much {@link #room} as this many partitions, because an entry is limited in bytes too. */
-    private static final int TOPIC_WEIGHT = 4;
+    /** This much text takes the {@link #room} of one partition, because an entry is limited in bytes too (R7.98). */
+    private static final int CHARACTERS_PER_PARTITION = 100;
 
     private static final int MAX_KEY_LENGTH = 200;
 
@@ -208,7 +208,11 @@ final class Backups {
             creation.addTopic(HiddenName.of(id), id, copy.configs());
             records.add(new MetadataRecord.RestoreBegun(
                     id, key, copy.name(), context.now().ms(), client));
-            room = Math.max(0, room - TOPIC_WEIGHT - copy.configs().size());
+            int text = key.length()
+                    + copy.name().length()
+                    + client.length()
+                    + copy.configs().values().stream().mapToInt(String::length).sum();
+            room = Math.max(0, room - 1 - copy.configs().size() - text / CHARACTERS_PER_PARTITION);
         }
         // Running consumers also remember the epochs of a topic that is replaced.
         TopicState replaced = image.topic(copy.name());
@@ -250,8 +254,8 @@ final class Backups {
             }
             // The topics of later entries are checked too, so that a refusal comes before any topic is visible.
             TopicState replaced = image.topic(name);
-            room -= topic.partitions().size()
-                    + (replaced == null ? 0 : replaced.partitions().size());
+            room -= topic.partitions().size();
+            room -= replaced == null ? 0 : replaced.partitions().size() + client.length() / CHARACTERS_PER_PARTITION;
             if (room >= 0 || records.isEmpty()) {
                 if (replaced != null) {
                     records.add(Undo.replace(image, replaced, BackupOrder.REST_MS, client, context.now()));

@@ -50,7 +50,7 @@ final class BalancerOrders {
                     .orElse(0);
             if (replicas > staying) {
                 String named = topic.hidden()
-                        ? "the deleted topic "
+                        ? (topic.deleted() ? "the deleted topic " : "the unfinished restore of ")
                                 + image.undo().deletion(topic.id()).name()
                         : "the topic " + topic.name();
                 return "broker " + broker + " cannot retire: " + named + " has a replication factor of " + replicas

@@ -7,7 +7,6 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.HistoryBegun;
@@ -144,7 +143,7 @@ public final class Controller {
             return Decision.refused(ErrorCode.STALE_BROKER_EPOCH, Causes.stale(sender, registered), cause);
         }
         long first = image.nextProducerId();
-        if (image.level() >= MetadataLevel.BACKUPS && first < CopyState.FIRST_UNIQUE_PRODUCER_ID) {
+        if (first < CopyState.lowestProducerId(image.level())) {
             // A restored log has the producer ids of another cluster. Equal ids would make new batches duplicates
             // (M21).
             first = CopyState.FIRST_UNIQUE_PRODUCER_ID + Math.floorMod(random, FIRST_BLOCKS) * PRODUCER_ID_BLOCK;

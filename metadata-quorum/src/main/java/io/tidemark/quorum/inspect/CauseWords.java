@@ -32,6 +32,7 @@ final class CauseWords {
             case "CreateTopics" -> "created by " + client(cause);
             case "CreatePartitions" -> "added by " + client(cause);
             case "RestoreTopic" -> "topic restored by " + client(cause);
+            case "NameTopics" -> "topic restored from a backup by " + client(cause);
             case "DeleteTopics" -> "topic deleted by " + client(cause);
             default -> of(entry, index);
         };
@@ -52,7 +53,7 @@ final class CauseWords {
             case "Unpin" -> client(cause) + " left the placement to the balancer";
             case "RetireBroker" -> client(cause) + retirement(entry);
             case "Bootstrap" -> "the history of the cluster begins" + firstUsers(entry);
-            case "CreateAcls", "DeleteAcls", "AlterScramCredentials", "AlterClientQuotas" ->
+            case "CreateAcls", "DeleteAcls", "AlterScramCredentials", "RestoreUser", "AlterClientQuotas" ->
                 client(cause) + " " + EventWords.some(AccessWords.deeds(entry.records()), "; ");
             case "ElectLeaders" -> client(cause) + " asked for an election";
             case "AlterReassignments" -> client(cause) + " asked for other replicas";

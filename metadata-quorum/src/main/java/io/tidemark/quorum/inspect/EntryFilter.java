@@ -74,6 +74,8 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
             return created.topicId();
         } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
             return ofUndo.topicId();
+        } else if (record instanceof MetadataRecord.OfRestore ofRestore) {
+            return ofRestore.topicId();
         }
         return record instanceof MetadataRecord.TopicDeleted deleted ? deleted.topicId() : null;
     }

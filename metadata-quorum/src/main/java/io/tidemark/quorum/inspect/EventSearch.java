@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 import java.io.IOException;
@@ -98,7 +99,7 @@ public record EventSearch(Sight sight, String topic, int partition) {
         } else if (record instanceof MetadataRecord.PartitionCreated created) {
             return keeps(created.state().id(), names);
         } else if (record instanceof MetadataRecord.TopicCreated created) {
-            return keeps(created.name());
+            return keeps(HiddenName.is(created.name()) ? names.of(created.topicId()) : created.name());
         } else if (EntryFilter.topicOf(record) != null) {
             return keeps(names.of(EntryFilter.topicOf(record)));
         } else if (record instanceof MetadataRecord.ConfigSet set) {

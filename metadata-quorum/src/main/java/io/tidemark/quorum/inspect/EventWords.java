@@ -48,10 +48,12 @@ final class EventWords {
     String cause() {
         MetadataEntry.Cause cause = step.entry().cause();
         return switch (cause.kind()) {
-            case "AllocateProducerIds", "NoOp", "SaveOffsets" -> null;
+            case "AllocateProducerIds", "NoOp", "SaveOffsets", "NoteBackup", "FinishRestore" -> null;
             case "CreateTopics" -> topics(" created by ", true);
             case "DeleteTopics" -> topics(" deleted by ", false);
             case "RestoreTopic" -> topics(" restored by ", true);
+            case "BeginRestore" -> topics(" created, still hidden, for a restore by ", true);
+            case "NameTopics" -> topics(" restored from a backup by ", true);
             case "PurgeTopics" -> topics(" purged by ", false);
             case "CreatePartitions" -> topics(" extended by ", true);
             case "AlterPartition" -> "";
@@ -96,7 +98,7 @@ final class EventWords {
         for (MetadataRecord record : step.entry().records()) {
             TopicState state = null;
             if (record instanceof MetadataRecord.PartitionCreated partition) {
-                state = image.topic(partition.state().id().topicId());
+                state = image.anyTopic(partition.state().id().topicId());
             } else if (record instanceof MetadataRecord.TopicDeleted deleted) {
                 state = image.anyTopic(deleted.topicId());
             } else if (record instanceof MetadataRecord.TopicHidden || record instanceof MetadataRecord.TopicRestored) {

@@ -93,6 +93,11 @@ final class ImageDiff {
                 new TreeMap<>(after.featureLevels()));
         diff.note("cluster", "next producer id", before.nextProducerId(), after.nextProducerId());
         diff.note("cluster", "retiring brokers", new TreeSet<>(before.retiring()), new TreeSet<>(after.retiring()));
+        diff.note(
+                "cluster",
+                "last backup",
+                RecordFields.backup(before.backups().last()),
+                RecordFields.backup(after.backups().last()));
         diff.brokers();
         diff.topics();
         diff.disks();

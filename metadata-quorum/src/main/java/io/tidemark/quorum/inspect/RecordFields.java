@@ -1,7 +1,9 @@
 package io.tidemark.quorum.inspect;
 
+import com.google.common.collect.ImmutableMap;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
@@ -36,6 +38,10 @@ final class RecordFields {
             fields.put("topicId", deleted.topicId().toString());
         } else if (record instanceof MetadataRecord.OfUndo ofUndo) {
             undo(fields, ofUndo, names);
+        } else if (record instanceof MetadataRecord.OfRestore ofRestore) {
+            restore(fields, ofRestore, names);
+        } else if (record instanceof MetadataRecord.BackupNoted noted) {
+            fields.putAll(backup(noted.note()));
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
             DiskFields.add(fields, ofDisks, names);
         } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
@@ -78,6 +84,31 @@ final class RecordFields {
         } else if (record instanceof MetadataRecord.OffsetsSaved saved) {
             fields.put("offsets", saved.offsets().size());
         }
+    }
+
+    private static void restore(Map<String, Object> fields, MetadataRecord.OfRestore record, TopicNames names) {
+        fields.put("topic", names.of(record.topicId()));
+        fields.put("topicId", record.topicId().toString());
+        if (record instanceof MetadataRecord.RestoreBegun begun) {
+            fields.put("key", begun.key());
+        } else if (record instanceof MetadataRecord.CopyEnded ended) {
+            fields.put("retentionFromMs", ended.retentionFromMs());
+        }
+    }
+
+    /** Returns the fields of the note; null without one. */
+    static Map<String, Object> backup(LastBackup note) {
+        return note == null
+                ? null
+                : ImmutableMap.of(
+                        "timeMs",
+                        note.timeMs(),
+                        "intervalMs",
+                        note.intervalMs(),
+                        "complete",
+                        note.complete(),
+                        "lastCompleteMs",
+                        note.lastCompleteMs());
     }
 
     private static void partition(Map<String, Object> fields, PartitionId id, TopicNames names) {
@@ -161,5 +192,9 @@ final class RecordFields {
         fields.put("removing", state.removing());
         fields.put("floor", PartitionText.floor(state.floor()));
         fields.put("unproven", PartitionText.reports(state.unproven()));
+        if (!state.copy().isNone()) {
+            fields.put("copied", state.copy().copied());
+            fields.put("firstOwnEpoch", state.copy().firstOwnEpoch());
+        }
     }
 }

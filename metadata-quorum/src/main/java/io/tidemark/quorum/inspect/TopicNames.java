@@ -43,6 +43,8 @@ final class TopicNames {
         for (MetadataRecord record : entry.records()) {
             if (record instanceof MetadataRecord.TopicCreated created) {
                 names.put(created.topicId(), created.name());
+            } else if (record instanceof MetadataRecord.RestoreBegun begun) {
+                names.put(begun.topicId(), begun.name());
             } else if (record instanceof MetadataRecord.TopicRestored restored) {
                 names.put(restored.topicId(), restored.name());
                 renamed.add(restored.topicId());

@@ -66,6 +66,7 @@ final class TestCluster {
     OutOfService outOfService = OutOfService.NONE;
 
     MonoTime now = new MonoTime(0);
+    WallTime wall = new WallTime(0);
 
     ControllerSettings settings = SETTINGS;
 
@@ -114,7 +115,7 @@ final class TestCluster {
 
     DecideContext context() {
         return new DecideContext(
-                new WallTime(0),
+                wall,
                 now,
                 random++,
                 liveSessions::contains,

@@ -300,14 +300,13 @@ class TopicsTest {
 
     @Test
     void producerIdsComeInBlocksToTheRegisteredIncarnation() {
-        assertThat(c.run(new QuorumCommand.AllocateProducerIds(1, c.epoch(1))))
-                .isEqualTo(new QuorumReply.ProducerIds(0, 1000));
+        long first = ((QuorumReply.ProducerIds) c.run(new QuorumCommand.AllocateProducerIds(1, c.epoch(1)))).first();
         assertThat(c.run(new QuorumCommand.AllocateProducerIds(2, c.epoch(2))))
-                .isEqualTo(new QuorumReply.ProducerIds(1000, 1000));
+                .isEqualTo(new QuorumReply.ProducerIds(first + 1000, 1000));
         long old = c.epoch(2);
         c.comeBack(2, Return.CLEAN);
         assertThat(c.run(new QuorumCommand.AllocateProducerIds(2, old))).isInstanceOf(QuorumReply.Refused.class);
-        assertThat(c.image.nextProducerId()).isEqualTo(2000);
+        assertThat(c.image.nextProducerId()).isEqualTo(first + 2000);
     }
 
     @Test

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.TopicId;
 import io.tidemark.model.fuzz.TestSeed;
+import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.quorum.files.DirectorySource;
 import java.io.IOException;
@@ -17,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Random;
@@ -100,6 +104,40 @@ class HistoryWindowTest {
                         new QuorumReply.Refused(ErrorCode.NONE, "")));
             case 70 -> log.committed();
             default -> log.alterIsr("salaries", 0, i % 2 == 0 ? List.of(1, 2) : List.of(1, 2, 3), "lag");
+        }
+    }
+
+    @Test
+    void restoreFromABackupIsToldOnlyToThoseWhoMaySeeItsTopic() throws IOException {
+        try (FixtureLog log = new FixtureLog(directory)) {
+            log.bootstrap();
+            log.start(1);
+            log.append(new MetadataEntry(
+                    log.image().tip(),
+                    FixtureLog.NOON,
+                    new MetadataEntry.Cause("FinalizeLevel", -1, -1, "", ""),
+                    List.of(new MetadataRecord.LevelFinalized(MetadataLevel.BACKUPS)),
+                    new QuorumReply.Done()));
+            BackupOrder.NewCopy topic = new BackupOrder.NewCopy("salaries", 1, 1, Map.of("retention.ms", "5"), 0, 0);
+            log.run(new QuorumCommand.BeginRestore(new BackupOrder.Begin("k", List.of(topic), false, false), "me"));
+            TopicId id = log.image().hiddenTopics().keySet().iterator().next();
+            log.run(new QuorumCommand.NameTopics(Map.of(id, 1_000L), false, 1, "me"));
+            log.run(new QuorumCommand.FinishRestore("k", "me"));
+            log.run(new QuorumCommand.NoteBackup(new BackupOrder.Note(1, 0, true), "me"));
+            log.committed();
+        }
+        try (DirectorySource source = new DirectorySource(directory, finding -> {})) {
+            HistoryWindow window = new HistoryWindow(source, BYTES);
+            assertThat(new EventSearch(new Only("salaries"), "salaries", -1)
+                            .from(window, 0, true, 99, () -> true)
+                            .toString())
+                    .contains(
+                            "salaries (1 partition) created, still hidden",
+                            "salaries (1 partition) restored from a backup");
+            assertThat(new EventSearch(new Only("orders"), null, -1)
+                            .from(window, 0, true, 99, () -> true)
+                            .toString())
+                    .doesNotContain("salaries", "Backup");
         }
     }
 

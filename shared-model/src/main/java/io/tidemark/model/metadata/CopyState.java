@@ -21,6 +21,11 @@ public record CopyState(boolean copied, int firstOwnEpoch, long retentionFromMs,
      */
     public static final long FIRST_UNIQUE_PRODUCER_ID = 1L << 40;
 
+    /** Returns the lowest producer id that a cluster of that metadata level gives out. */
+    public static long lowestProducerId(int level) {
+        return level >= MetadataLevel.BACKUPS ? FIRST_UNIQUE_PRODUCER_ID : 0;
+    }
+
     /** Returns the state of a new copied partition. */
     public static CopyState begun(boolean foreign) {
         return new CopyState(true, 0, 0, foreign);

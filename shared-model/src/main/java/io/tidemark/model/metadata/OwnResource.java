@@ -64,6 +64,7 @@ public final class OwnResource {
      * @param absentBrokers they have replicas, and cannot erase them until they are back
      * @param awaitedBrokers they have replicas of partitions without a leader
      * @param lostPartitions they have lost their last complete copy since the deletion; an older broker names none
+     * @param restoring true if the topic was not deleted: a restore from a backup began to fill it at {@code deletedMs}
      */
     public record DeletedTopic(
             String name,
@@ -75,7 +76,8 @@ public final class OwnResource {
             boolean nameTaken,
             List<Integer> absentBrokers,
             List<Integer> awaitedBrokers,
-            List<Integer> lostPartitions) {
+            List<Integer> lostPartitions,
+            boolean restoring) {
         private static final int NAMED = 10;
 
         public DeletedTopic {
@@ -85,6 +87,11 @@ public final class OwnResource {
         /** Says what a restore does not bring back, or not yet. */
         public List<String> warnings() {
             List<String> lines = new ArrayList<>();
+            if (restoring) {
+                lines.add("the restore of " + name
+                        + " from a backup has not finished; if it no longer runs, repeat it, or erase its records with 'tidemark topic purge "
+                        + id + "'");
+            }
             int lost = lostPartitions.size();
             if (lost > 0) {
                 String some = lostPartitions.stream()

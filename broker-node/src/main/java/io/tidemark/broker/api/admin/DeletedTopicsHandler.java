@@ -71,7 +71,8 @@ public record DeletedTopicsHandler(Supplier<ClusterImage> images, long offsetsMs
                 partitions.stream()
                         .filter(state -> lostSince(deletion, state, image))
                         .map(state -> state.id().partition())
-                        .toList());
+                        .toList(),
+                deletion.fromBackup());
     }
 
     /**

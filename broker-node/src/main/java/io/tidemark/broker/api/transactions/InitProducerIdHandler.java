@@ -64,7 +64,11 @@ public final class InitProducerIdHandler implements ApiHandler {
         } else if (request.transactionalId() != null) {
             coordinators.accept(
                     new Request.Init(
-                            request.transactionalId(), named, request.transactionTimeoutMs(), call.connectionId()),
+                            request.transactionalId(),
+                            named,
+                            request.transactionTimeoutMs(),
+                            call.connectionId(),
+                            ids.lowestId()),
                     answer -> respond(call, answer.error(), answer.producer()));
         } else {
             ids.next()

@@ -146,6 +146,9 @@ public final class Coordinator {
             return;
         }
         String id = row == null ? request.id() : row.record().id();
+        if (request instanceof Request.Init init) {
+            freeProducerIds.removeIf(free -> free < init.lowestId());
+        }
         long freeId = freeProducerIds.isEmpty() ? Transaction.NO_ID : freeProducerIds.peek();
         Decision decision = RequestRules.decide(row == null ? null : row.transaction(), request, freeId, wallMs);
         if (hold.defers(id, decision)) {

@@ -21,8 +21,14 @@ public sealed interface Request {
      * InitProducerId.
      *
      * @param producer {@link Producer#NONE} for a client that has just started
+     * @param lowestId a transactional id with a lower producer id gets a new one (M21)
      */
-    record Init(String id, Producer producer, int timeoutMs, long connection) implements Request {}
+    record Init(String id, Producer producer, int timeoutMs, long connection, long lowestId) implements Request {
+        /** Keeps any producer id. */
+        public Init(String id, Producer producer, int timeoutMs, long connection) {
+            this(id, producer, timeoutMs, connection, 0);
+        }
+    }
 
     /** AddPartitionsToTxn or AddOffsetsToTxn of an old client. */
     record Add(String id, Producer producer, List<TransactionPartition> partitions, long connection)

@@ -53,7 +53,7 @@ final class RequestRules {
             return new Decision.Fence(known.aborted(named, wallMs));
         } else if (retry && known.state() == TransactionState.EMPTY) {
             return Decision.REPEAT;
-        } else if (known.producer().exhausted()) {
+        } else if (known.producer().exhausted() || known.producer().id() < request.lowestId()) {
             Producer former = new Producer(known.producer().id(), Producer.NO_EPOCH);
             return withNewId(freeId, restarted ? former : named, request, wallMs);
         }

@@ -50,11 +50,13 @@ function Restore({ topic, replace }) {
       );
 }
 
+const buttons = (topic) => [h(Restore, { topic }), " ", topic.nameTaken && h(Restore, { topic, replace: true })];
+
 const COLUMNS = [
   ["Topic", (topic) => [topic.name, h("small", null, count(topic.partitions, "partition"))], "name"],
   ["Deleted", (topic) => `${time(topic.deletedMs)} by ${topic.by}`, "wide"],
-  ["Stays for", (topic) => duration(Math.max(0, topic.untilMs - Date.now()) / 1000)],
-  ["Undo", (topic) => [h(Restore, { topic }), " ", topic.nameTaken && h(Restore, { topic, replace: true })]],
+  ["Stays for", (topic) => (topic.restoring ? "" : duration(Math.max(0, topic.untilMs - Date.now()) / 1000))],
+  ["Undo", (topic) => (topic.restoring ? "Its restore from a backup has not finished." : buttons(topic))],
 ];
 
 /** Shows nothing while there is no such topic. The filter of the page finds the older ones. */

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
+import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.SavedOffset;
 import io.tidemark.node.KafkaIds;
 import io.tidemark.node.OwnAdmin;
 import java.nio.file.Files;
@@ -17,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
@@ -31,6 +35,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -283,5 +288,63 @@ class TopicRestoreTest {
         }
         restore(id, "busy");
         assertThat(shareState("busy").startOffset()).isEqualTo(3);
+    }
+
+    private static void order(BackupOrder order) throws Exception {
+        new OwnAdmin(admin)
+                .order(OwnResource.BACKUP, order.verb(), OwnCalls.JSON.writeValueAsString(order))
+                .get();
+        cluster.awaitSameMetadata();
+    }
+
+    private static BackupOrder.Target target() throws Exception {
+        return OwnCalls.JSON
+                .readValue(new OwnAdmin(admin).describe(OwnResource.BACKUP).get(), BackupOrder.Target[].class)[0];
+    }
+
+    @Test
+    void topicFromABackupReplacesAnotherWithItsOwnOffsets() throws Exception {
+        TopicId replaced = filled("backed", 3);
+        admin.alterConsumerGroupOffsets("b", at("backed", 2)).all().get();
+        order(new BackupOrder.Begin(
+                "k", List.of(new BackupOrder.NewCopy("backed", 1, 3, Map.of(), 7, 0)), true, false));
+        assertThat(new OwnAdmin(admin).describe(OwnResource.DELETED).get()).contains("\"restoring\":true");
+        // The long group ids make an order of several pieces.
+        String longGroup = "\uD83C\uDF0A".repeat(8_000);
+        order(new BackupOrder.Offsets(
+                target().id(),
+                List.of(
+                        new SavedOffset("b", 0, 0, 7, "", Long.MAX_VALUE),
+                        new SavedOffset(longGroup, 0, 0, 5_000, "note", 0))));
+        assertThat(offsets("b")).isEqualTo(at("backed", 2));
+
+        order(new BackupOrder.Name(Map.of(target().id(), target().epochSum()), true));
+        assertThat(offsets("b").values()).containsExactly(new OffsetAndMetadata(0, Optional.of(7), ""));
+        assertThat(offsets(longGroup)).as("no leader has the committed epoch").isEqualTo(at("backed", 0));
+        GroupClients.produce(cluster, "backed", 1, 10, 11);
+        admin.alterConsumerGroupOffsets("b", at("backed", 1)).all().get();
+        TopicId restored = TopicId.parse(target().id());
+        restore(replaced, "backed");
+        assertThat(offsets("b")).isEqualTo(at("backed", 2));
+        restore(restored, "backed");
+        assertThat(offsets("b")).isEqualTo(at("backed", 1));
+    }
+
+    @Test
+    void malformedOrdersOfTheBackupToolAreRefused() {
+        for (String order : List.of(
+                "Drop {}",
+                "Finish null",
+                "Finish {}",
+                "Finish {'key':null}",
+                "Note [",
+                "Name {'epochSums':{'no id':1},'replace':true}",
+                "Name {'epochSums':{'AAAAAAAAAAAAAAAAAAAAAQ':null},'replace':true}",
+                "Begin {'key':'k','topics':[null],'replace':true,'validateOnly':true}",
+                "Finish {'key':'" + "k".repeat(BackupOrder.MAX_LENGTH) + "'}")) {
+            String[] words = order.replace('\'', '"').split(" ", 2);
+            assertThatThrownBy(new OwnAdmin(admin).order(OwnResource.BACKUP, words[0], words[1])::get)
+                    .hasCauseInstanceOf(InvalidRequestException.class);
+        }
     }
 }

@@ -241,4 +241,13 @@ class InitProducerIdTest {
         coordinator.call(init(Producer.NONE));
         assertThat(coordinator.call(end(NEW, epoch(5), ABORT)).error()).isEqualTo(PRODUCER_FENCED);
     }
+
+    @Test
+    void m21_producerIdFromAnEarlierLevelIsReplacedOnceAndFenced() {
+        coordinator.turn(new CoordinatorEvent.ProducerIdGranted(NEXT.id() - 1));
+        Request restart = new Request.Init(ID, Producer.NONE, TIMEOUT_MS, 1, NEXT.id());
+        assertThat(coordinator.call(restart).producer()).isEqualTo(NEXT);
+        assertThat(coordinator.call(init(epoch(5))).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(coordinator.call(restart).producer()).isEqualTo(NEXT.next());
+    }
 }

@@ -117,7 +117,7 @@ final class Evacuation {
 
     private void relieve(Node node) {
         List<PlannedPartition> parts = node.parts.stream()
-                .filter(part -> !part.topic.hidden() && part.bytes > 0)
+                .filter(part -> !part.topic.deleted() && part.bytes > 0)
                 .sorted(Comparator.<PlannedPartition, Boolean>comparing(
                                 part -> part.state.placing().pinned())
                         .thenComparing(LARGEST))

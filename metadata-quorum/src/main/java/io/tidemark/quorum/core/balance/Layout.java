@@ -171,7 +171,8 @@ final class Layout {
 
     String topicOf(PlannedPartition part) {
         return part.topic.hidden()
-                ? BalanceReport.DELETED + image.undo().deletion(part.topic.id()).name()
+                ? (part.topic.deleted() ? BalanceReport.DELETED : "")
+                        + image.undo().deletion(part.topic.id()).name()
                 : part.topic.name();
     }
 

@@ -85,9 +85,9 @@ final class Node {
         return load(load) / weight(load);
     }
 
-    /** Adds (1) or removes (-1) a partition's loads. A hidden (deleted) topic is about to go, and does not count. */
+    /** Adds (1) or removes (-1) a partition's loads. A deleted topic is about to go, and does not count. */
     void count(List<Load> which, PlannedPartition part, int sign) {
-        if (!part.topic.hidden()) {
+        if (!part.topic.deleted()) {
             for (Load load : which) {
                 loads[load.ordinal()] += sign * load.of(part);
             }

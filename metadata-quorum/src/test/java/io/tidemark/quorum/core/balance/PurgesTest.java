@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
+import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,5 +113,16 @@ class PurgesTest {
         c.minutes(2);
 
         assertThat(kept()).containsExactly(newer);
+    }
+
+    @Test
+    void topicOfARunningRestoreIsSpared() {
+        BackupOrder.NewCopy topic = new BackupOrder.NewCopy("orders", 1, 1, Map.of(Deletion.RETENTION, "0"), 0, 0);
+        c.run(new QuorumCommand.BeginRestore(new BackupOrder.Begin("k", List.of(topic), false, false), ""));
+        PartitionId id = c.image.partitionsOf(1).iterator().next();
+        c.traffic.put(id, new LoadedCluster.Traffic(93 * GIB, 0, 0));
+        deleted(c.directoryOf(1, id), 2 * GIB);
+        c.minutes(10);
+        assertThat(kept()).containsExactly("orders");
     }
 }
