@@ -23,6 +23,11 @@ public record Catalog(
 
     /** Returns the file name of the pack with that number. */
     public String pack(int number) {
-        return Listing.pack(number, runs.floorEntry(number).getValue());
+        return Listing.pack(number, run(number));
+    }
+
+    /** Returns the run that wrote the pack with that number. */
+    public String run(int number) {
+        return runs.floorEntry(number).getValue();
     }
 }

@@ -79,10 +79,7 @@ final class CatalogFile {
                 listed.put(partition, own);
             }
         });
-        Map<String, List<Integer>> packs = numbers.stream()
-                .sorted()
-                .collect(Collectors.groupingBy(
-                        number -> catalog.runs().floorEntry(number).getValue()));
+        Map<String, List<Integer>> packs = numbers.stream().sorted().collect(Collectors.groupingBy(catalog::run));
         byte[] head = packed(new Head(
                 catalog.summary(), parent == null ? "" : parent.summary().id(), packs));
         byte[] contents = packed(catalog.contents());

@@ -48,7 +48,15 @@ public final class Listing {
                 replaced.add(catalog(catalog.group(1), false));
             }
         }
-        strangers.removeIf(name -> name.startsWith(LOCKS));
+        strangers.removeIf(Listing::isLock);
+    }
+
+    public static String lock(String process, String random) {
+        return LOCKS + process + "-" + random + ".lock";
+    }
+
+    public static boolean isLock(String name) {
+        return name.matches(LOCKS + "[^/]+-" + RUN + "\\.lock");
     }
 
     public static String pack(int number, String run) {
@@ -95,10 +103,16 @@ public final class Listing {
 
     /** Returns the first piece of each partition whose pack is missing or too short. */
     public Map<PartitionId, Piece> missing(Catalog catalog) {
+        return missing(catalog.pieces(), catalog.runs());
+    }
+
+    /** Does the same for pieces that are in no catalog yet. */
+    public Map<PartitionId, Piece> missing(Map<PartitionId, Pieces> all, NavigableMap<Integer, String> runs) {
         Map<Integer, Long> sizes = new HashMap<>();
-        Function<Integer, Long> size = number -> packSizes.getOrDefault(catalog.pack(number), 0L);
+        Function<Integer, Long> size = number ->
+                packSizes.getOrDefault(pack(number, runs.floorEntry(number).getValue()), 0L);
         Map<PartitionId, Piece> missing = new TreeMap<>();
-        catalog.pieces().forEach((partition, pieces) -> {
+        all.forEach((partition, pieces) -> {
             for (Piece piece : pieces) {
                 if (sizes.computeIfAbsent(piece.pack(), size) < (long) piece.position() + piece.length()) {
                     missing.putIfAbsent(partition, piece);

@@ -74,7 +74,7 @@ public final class Pieces implements Iterable<Piece> {
     }
 
     /** Returns the offset up to which the list of an earlier backup has the same pieces as this one. */
-    long sharedTo(Pieces earlier) {
+    public long sharedTo(Pieces earlier) {
         Iterator<Piece> others = earlier.from(first).iterator();
         for (Piece piece : this) {
             if (!others.hasNext() || !others.next().equals(piece)) {

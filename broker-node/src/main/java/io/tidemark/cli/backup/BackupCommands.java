@@ -6,5 +6,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "backup",
         description = "Backs up the cluster to a directory or a bucket, and restores it.",
-        subcommands = {})
+        subcommands = {
+            BackupCreate.class,
+            BackupList.class,
+            BackupVerify.class,
+            BackupPrune.class,
+        })
 public final class BackupCommands {}

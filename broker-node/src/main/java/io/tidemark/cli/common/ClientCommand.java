@@ -2,7 +2,6 @@ package io.tidemark.cli.common;
 
 import io.tidemark.config.HostPort;
 import io.tidemark.config.SavedText;
-import io.tidemark.model.codec.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,11 +172,7 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     /** Prints the result in one of its two forms. */
     protected void print(Object asJson, List<String> asText) {
-        if (json) {
-            terminal.out().println(Json.of(asJson));
-        } else {
-            asText.forEach(line -> terminal.out().println(Text.printable(line)));
-        }
+        terminal.print(json, asJson, asText);
     }
 
     /** Prints the names that were deleted, and then fails with the reasons of the others. */

@@ -1,7 +1,9 @@
 package io.tidemark.cli.common;
 
+import io.tidemark.model.codec.Json;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -27,6 +29,15 @@ public record Terminal(
     /** Returns the terminal on which the command runs. */
     public static Terminal of(CommandSpec command) {
         return ((Owner) command.root().userObject()).terminal();
+    }
+
+    /** Prints a command's result in one of its two forms. */
+    public void print(boolean json, Object asJson, List<String> asText) {
+        if (json) {
+            out.println(Json.of(asJson));
+        } else {
+            asText.forEach(line -> out.println(Text.printable(line)));
+        }
     }
 
     /** Prints a line that is no part of the result. */

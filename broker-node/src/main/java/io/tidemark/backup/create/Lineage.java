@@ -1,0 +1,172 @@
+package io.tidemark.backup.create;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.format.Backups;
+import io.tidemark.backup.format.Catalog;
+import io.tidemark.backup.format.Contents;
+import io.tidemark.backup.format.Listing;
+import io.tidemark.backup.format.Piece;
+import io.tidemark.backup.format.Pieces;
+import io.tidemark.backup.format.Summary;
+import io.tidemark.backup.upkeep.WriterLock;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.Quantities;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The catalogs on which a run builds, and those that it adds (W3). It refuses a store that is not this cluster's, and
+ * falls back to an older catalog if the newest is damaged.
+ */
+final class Lineage {
+    /** The random part in the names of this run's files. */
+    final String run;
+
+    private final Backups backups;
+    private final Sizes sizes;
+    private final Consumer<String> notes;
+    private final NavigableMap<String, String> files;
+    private final NavigableMap<Integer, String> runs = new TreeMap<>();
+    /** The newest readable catalog that is not partial; null if there is none. */
+    private final Catalog lastBackup;
+    /** The newest readable catalog; null if there is none. */
+    private Catalog newest;
+
+    /** The caller holds the lock. */
+    Lineage(Backups backups, String run, Sizes sizes, Consumer<String> notes) throws IOException {
+        this.backups = backups;
+        this.run = run;
+        this.sizes = sizes;
+        this.notes = notes;
+        Listing listing = backups.files();
+        files = listing.catalogs();
+        newest = loadNewest(true);
+        lastBackup = newest == null || !newest.summary().partial() ? newest : loadNewest(false);
+        int lastPack = listing.lastPack();
+        for (Catalog catalog :
+                Stream.of(lastBackup, newest).filter(Objects::nonNull).toList()) {
+            runs.putAll(catalog.runs());
+            for (Piece piece : Iterables.concat(catalog.pieces().values())) {
+                lastPack = Math.max(lastPack, piece.pack());
+            }
+        }
+        runs.put(Math.max(lastPack, runs.isEmpty() ? 0 : runs.lastKey()) + 1, run);
+    }
+
+    /** Fails unless the store is empty or has the backups of this cluster. It writes nothing. */
+    static void requireOwn(Backups backups, String clusterId, long historyId) throws IOException {
+        String location = backups.store().location();
+        NavigableMap<String, String> catalogs = backups.catalogs();
+        for (String file : catalogs.descendingMap().values()) {
+            try {
+                Summary last = backups.head(file).summary();
+                if (last.clusterId().equals(clusterId) && last.historyId() == historyId) {
+                    return;
+                }
+                throw new BackupException(location + " has the backups of "
+                        + (last.clusterId().equals(clusterId)
+                                ? "an earlier cluster with the same id"
+                                : "the cluster " + last.clusterId() + ", and this one is " + clusterId)
+                        + "; give each cluster a folder of its own");
+            } catch (BackupException.Damaged e) {
+                // An older catalog names the cluster too.
+            }
+        }
+        if (!catalogs.isEmpty()) {
+            throw new BackupException("all catalogs in " + location + " are damaged; name a new or empty folder");
+        }
+        List<String> strangers = backups.files().strangers();
+        if (!strangers.isEmpty()) {
+            throw new BackupException(location + " has files that are no backup, such as " + Collections.min(strangers)
+                    + "; name a new or empty folder");
+        }
+    }
+
+    private Catalog loadNewest(boolean alsoPartial) throws IOException {
+        // The catalogs that build on a damaged one fail with the same message.
+        Set<String> damage = new HashSet<>();
+        for (Map.Entry<String, String> file : files.descendingMap().entrySet()) {
+            try {
+                if (alsoPartial || !backups.head(file.getValue()).summary().partial()) {
+                    return backups.load(file.getKey(), files, null);
+                }
+            } catch (BackupException.Damaged e) {
+                if (damage.add(e.getMessage())) {
+                    notes.accept("warning: " + e.getMessage() + ". The new backup will not need that file.");
+                }
+            }
+        }
+        return null;
+    }
+
+    int firstPack() {
+        return runs.lastKey();
+    }
+
+    /** Returns the copies from which the run continues. */
+    Map<PartitionId, PartitionCopy> newestCopies() throws IOException {
+        return copiesOf(newest);
+    }
+
+    /** Returns the copies of the last backup, for the partitions that cannot be read now (W5). */
+    Map<PartitionId, PartitionCopy> lastCopies() throws IOException {
+        return copiesOf(lastBackup);
+    }
+
+    Contents lastContents() {
+        return lastBackup == null ? Contents.EMPTY : lastBackup.contents();
+    }
+
+    private Map<PartitionId, PartitionCopy> copiesOf(Catalog catalog) throws IOException {
+        Map<PartitionId, PartitionCopy> copies = new TreeMap<>();
+        if (catalog != null) {
+            catalog.contents()
+                    .logs()
+                    .forEach((id, log) -> copies.put(id, new PartitionCopy(id, log, catalog.piecesOf(id), sizes)));
+            dropMissing(copies);
+        }
+        return copies;
+    }
+
+    /** W8: takes each copy back to its first missing pack, such as one that a bucket's expiry rule has removed. */
+    void dropMissing(Map<PartitionId, PartitionCopy> copies) throws IOException {
+        Map<PartitionId, Piece> missing =
+                backups.files().missing(Maps.transformValues(copies, PartitionCopy::pieces), runs);
+        missing.forEach((id, piece) -> copies.get(id).truncate(piece.first()));
+        if (!missing.isEmpty()) {
+            notes.accept(
+                    "warning: packs of " + Quantities.count(missing.size(), "partition")
+                            + " are missing or too short, so their records are copied anew; 'tidemark backup verify' names the damaged backups");
+        }
+    }
+
+    String nextId() {
+        return Listing.id(files.isEmpty() ? 1 : Listing.number(files.lastKey()) + 1, run);
+    }
+
+    /** Writes the next catalog. It lists all pieces if it is its turn, or if a catalog has vanished during the run. */
+    void add(Summary summary, Contents contents, Map<PartitionId, Pieces> pieces, WriterLock lock) throws IOException {
+        boolean full = newest == null
+                || newest.depth() + 1 >= sizes.fullEvery()
+                || !backups.catalogs().keySet().containsAll(files.keySet());
+        Catalog catalog = new Catalog(summary, contents, pieces, runs, full ? 0 : newest.depth() + 1);
+        String file = Listing.catalog(summary.id(), full);
+        lock.confirm();
+        backups.write(catalog, full ? null : newest);
+        // A command that has taken the lock over during the write may have pruned the new packs.
+        lock.confirm();
+        files.put(summary.id(), file);
+        newest = catalog;
+    }
+}

@@ -1,0 +1,202 @@
+package io.tidemark.backup.create;
+
+import com.google.common.base.Joiner;
+import io.tidemark.backup.CutCall;
+import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.upkeep.Host;
+import io.tidemark.config.Loopback;
+import io.tidemark.config.QuorumRpc;
+import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.Cut;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.codec.QueryCodec;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.model.metadata.TopicState;
+import io.tidemark.quorum.ratis.ControllerClient;
+import io.tidemark.tls.Operator;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * A running cluster as the {@link Source} of backups. The image comes from the controllers, because brokers give out no
+ * keys of users (W2); a secured quorum wants an operator's certificate for that. All else comes from brokers.
+ */
+public final class LiveCluster implements Source, AutoCloseable {
+    private static final int ANSWER_MS = 10_000;
+    private static final int SIZES_MS = 3_000;
+    private static final long RETRY_MS = 100;
+
+    private final Admin admin;
+    private final Host host;
+    private final List<QuorumVoter> named;
+    private final long patienceMs;
+    /** The controller that answered last; null if none did. */
+    private ControllerClient controller;
+
+    /** @param named the controllers; empty to ask a broker for them */
+    public LiveCluster(Admin admin, Host host, List<QuorumVoter> named, long patienceMs) {
+        this.admin = admin;
+        this.host = host;
+        this.named = named;
+        this.patienceMs = patienceMs;
+    }
+
+    @Override
+    public String clusterId() throws IOException {
+        return Host.await(admin.describeCluster().clusterId());
+    }
+
+    @Override
+    public ClusterImage image(long leastIndex) throws IOException {
+        long deadline = host.nowMs() + patienceMs;
+        boolean reachedBefore = controller != null;
+        Map<QuorumVoter, String> problems = new LinkedHashMap<>();
+        ClusterImage image = reachedBefore ? ask(leastIndex, problems) : null;
+        while (image == null) {
+            image = askEach(leastIndex, problems);
+            if (image == null && (!reachedBefore || host.nowMs() >= deadline)) {
+                throw new BackupException("a backup reads users and settings from a controller, and none answers: "
+                        + Joiner.on("; ").withKeyValueSeparator(": ").join(problems)
+                        + ". Run the command where it reaches one, or name their addresses with --controllers");
+            }
+            host.sleep(image == null ? RETRY_MS : 0);
+        }
+        return image;
+    }
+
+    private ClusterImage askEach(long leastIndex, Map<QuorumVoter, String> problems) throws IOException {
+        List<QuorumVoter> all = named.isEmpty() ? described() : named;
+        String clusterId = clusterId();
+        for (QuorumRpc rpc : QuorumRpc.values()) {
+            for (QuorumVoter voter : all) {
+                // Only a plain quorum on one machine can have quorum.rpc=netty.
+                if (rpc == QuorumRpc.GRPC
+                        || (Loopback.is(voter.host())
+                                && Operator.current().identity().isEmpty())) {
+                    controller = new ControllerClient(voter, all, clusterId, rpc, ANSWER_MS);
+                    ClusterImage image = ask(leastIndex, problems);
+                    if (image != null) {
+                        return image;
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns the controllers, the active one first. */
+    private List<QuorumVoter> described() throws IOException {
+        QuorumInfo quorum = Host.await(admin.describeMetadataQuorum().quorumInfo());
+        return quorum.nodes().values().stream()
+                .flatMap(node -> node.endpoints().stream()
+                        .limit(1)
+                        .map(address -> new QuorumVoter(node.nodeId(), address.host(), address.port())))
+                .sorted(Comparator.comparing(voter -> voter.id() != quorum.leaderId()))
+                .toList();
+    }
+
+    /** Returns null, and drops the connection, unless the controller has such an image. */
+    private ClusterImage ask(long leastIndex, Map<QuorumVoter, String> problems) throws IOException {
+        String problem = "it lags behind";
+        try {
+            ClusterImage image = QueryCodec.decodeStatus(controller.ask(new QuorumQuery.Status()))
+                    .image();
+            if (image.index() >= leastIndex) {
+                return image;
+            }
+        } catch (IOException | RuntimeException e) {
+            problem = ControllerClient.firstLine(e);
+        }
+        problems.putIfAbsent(controller.controller(), problem);
+        close();
+        return null;
+    }
+
+    @Override
+    public Map<String, String> topicDefaults(List<String> topics) throws IOException {
+        Map<String, String> defaults = new TreeMap<>();
+        for (int i = 0; i < topics.size() && defaults.isEmpty(); i++) {
+            ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, topics.get(i));
+            try {
+                for (ConfigEntry entry : Host.await(admin.describeConfigs(
+                                        List.of(topic), new DescribeConfigsOptions().includeSynonyms(true))
+                                .values()
+                                .get(topic))
+                        .entries()) {
+                    entry.synonyms().stream()
+                            .filter(origin -> origin.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                            .findFirst()
+                            .map(ConfigEntry.ConfigSynonym::value)
+                            .ifPresent(value -> defaults.put(entry.name(), value));
+                }
+            } catch (UnknownTopicOrPartitionException | TopicAuthorizationException e) {
+                if (i == topics.size() - 1) {
+                    throw new BackupException("cannot read the settings of the topic " + topic.name()
+                            + ": it was just deleted, or this user needs DESCRIBE_CONFIGS on it");
+                }
+            }
+        }
+        // Kafka turns log.retention.hours=-1 into -3600000 ms, which a topic cannot have.
+        defaults.computeIfPresent(
+                TopicConfig.RETENTION_MS_CONFIG, (key, value) -> value.strip().startsWith("-") ? "-1" : value);
+        return defaults;
+    }
+
+    @Override
+    public Map<PartitionId, Long> logSizes(ClusterImage image) throws IOException {
+        List<Integer> active = image.brokers().values().stream()
+                .filter(BrokerState::active)
+                .map(BrokerState::id)
+                .toList();
+        Map<PartitionId, Long> sizes = new HashMap<>();
+        for (var broker : admin.describeLogDirs(active, new DescribeLogDirsOptions().timeoutMs(SIZES_MS))
+                .descriptions()
+                .entrySet()) {
+            try {
+                Host.await(broker.getValue())
+                        .values()
+                        .forEach(directory -> directory.replicaInfos().forEach((name, replica) -> {
+                            TopicState topic = image.topic(name.topic());
+                            PartitionState state = topic == null ? null : topic.partition(name.partition());
+                            if (state != null && state.leader() == broker.getKey() && !replica.isFuture()) {
+                                sizes.put(state.id(), replica.size());
+                            }
+                        }));
+            } catch (KafkaException e) {
+                // The sizes only serve to estimate the time and to save room.
+            }
+        }
+        return sizes;
+    }
+
+    @Override
+    public Cut cut() throws IOException {
+        return CutCall.take(admin);
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (controller != null) {
+            controller.close();
+            controller = null;
+        }
+    }
+}

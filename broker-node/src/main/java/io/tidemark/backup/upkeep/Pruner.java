@@ -1,0 +1,163 @@
+package io.tidemark.backup.upkeep;
+
+import com.google.common.collect.Iterables;
+import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.format.Backups;
+import io.tidemark.backup.format.Head;
+import io.tidemark.backup.format.Listing;
+import io.tidemark.backup.format.Summary;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Deletes old backups, and then the packs that no remaining catalog names (W8). Every listed backup is whole after each
+ * step, so the command may be killed. It deletes nothing that an unreadable catalog of a kept backup may need.
+ */
+public final class Pruner {
+    /**
+     * The outcome of pruning.
+     *
+     * @param deleted the ids of the deleted backups
+     * @param kept the number of remaining backups
+     */
+    public record Result(List<String> deleted, int kept, long freedBytes) {}
+
+    private final Backups backups;
+    private final Host host;
+    private final Consumer<String> notes;
+
+    public Pruner(Backups backups, Host host, Consumer<String> notes) {
+        this.backups = backups;
+        this.host = host;
+        this.notes = notes;
+    }
+
+    /**
+     * Chooses the backups that stay: those from that time on, the newest one, and the newest that is complete and atomic.
+     *
+     * @param all oldest first, as is the result
+     */
+    static List<Summary> kept(List<Summary> all, long fromMs) {
+        Summary newest = Iterables.getLast(all);
+        Summary best = best(all);
+        return all.stream()
+                .filter(backup -> backup.timeMs() >= fromMs || backup.equals(newest) || backup.equals(best))
+                .toList();
+    }
+
+    private static Summary best(List<Summary> all) {
+        return Collections.max(
+                all,
+                Comparator.comparing(Summary::complete)
+                        .thenComparing(Summary::atomic)
+                        .thenComparing(Summary::id));
+    }
+
+    /** Tells which backups {@link #prune} would delete, and changes nothing. */
+    public Result preview(long fromMs) throws IOException {
+        List<Summary> all = backups.list(notes);
+        Set<Summary> kept = Set.copyOf(kept(all, fromMs));
+        return new Result(
+                all.stream()
+                        .filter(backup -> !kept.contains(backup))
+                        .map(Summary::id)
+                        .toList(),
+                kept.size(),
+                0);
+    }
+
+    /** Deletes the backups from before that time on the wall clock. */
+    public Result prune(long fromMs) throws IOException {
+        // A folder without backups gets no lock file.
+        backups.list(damage -> {});
+        try (WriterLock lock = WriterLock.take(backups.store(), host, notes)) {
+            List<String> damage = new ArrayList<>();
+            List<Summary> all = backups.list(damage::add);
+            Set<String> kept = kept(all, fromMs).stream().map(Summary::id).collect(Collectors.toSet());
+            List<String> expired = all.stream()
+                    .map(Summary::id)
+                    .filter(id -> !kept.contains(id))
+                    .toList();
+            NavigableMap<String, String> files = backups.catalogs();
+            NavigableMap<String, String> doomed =
+                    new TreeMap<>(files.headMap(Iterables.getLast(all).id()));
+            doomed.keySet().removeAll(kept);
+            // An unreadable catalog may be that of any backup. It goes only if a later, complete one has expired.
+            String expiredTo = all.stream()
+                    .filter(backup -> backup.timeMs() < fromMs && backup.complete() && backup.atomic())
+                    .map(Summary::id)
+                    .reduce("", (earlier, later) -> later);
+            for (String file : files.tailMap(expiredTo).values()) {
+                Summary read = head(file).summary();
+                if (!read.partial() && !expired.contains(read.id())) {
+                    doomed.remove(read.id());
+                }
+            }
+            // The packs of killed runs go first, since a full store needs room for the next step.
+            long freed = damage.isEmpty() ? sweep(lock) : 0;
+            if (!doomed.isEmpty()) {
+                backups.requirePacks(backups.load(best(all).id()), partition -> true);
+                deleteCatalogs(files, doomed, lock);
+                freed += sweep(lock);
+            }
+            return new Result(expired, kept.size(), freed);
+        }
+    }
+
+    /** A kept catalog that builds on a doomed one first gets a file with all its pieces. Children go before parents. */
+    private void deleteCatalogs(Map<String, String> files, NavigableMap<String, String> doomed, WriterLock lock)
+            throws IOException {
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            lock.keep();
+            if (!doomed.containsKey(file.getKey())
+                    && doomed.containsKey(head(file.getValue()).parent())) {
+                backups.write(backups.load(file.getKey()), null);
+            }
+        }
+        delete(backups.files().replaced(), lock);
+        delete(doomed.descendingMap().values(), lock);
+    }
+
+    /** Deletes the packs that no catalog names, and returns their size. */
+    private long sweep(WriterLock lock) throws IOException {
+        Listing files = backups.files();
+        Map<String, Long> unused = new TreeMap<>(files.packSizes());
+        for (String file : files.catalogs().values()) {
+            lock.keep();
+            head(file).packFiles().forEach(unused::remove);
+        }
+        delete(files.replaced(), lock);
+        delete(unused.keySet(), lock);
+        return unused.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private void delete(Collection<String> files, WriterLock lock) throws IOException {
+        if (!files.isEmpty()) {
+            lock.confirm();
+        }
+        for (String file : files) {
+            lock.keep();
+            backups.store().delete(file);
+        }
+    }
+
+    private Head head(String file) throws IOException {
+        try {
+            return backups.head(file);
+        } catch (BackupException.Damaged e) {
+            throw new BackupException(
+                    "cannot prune " + backups.store().location() + ", because " + file
+                            + " is damaged and may need any pack; copy it from another place, or delete it to give up its backup");
+        }
+    }
+}

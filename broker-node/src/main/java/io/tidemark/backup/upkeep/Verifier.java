@@ -1,0 +1,121 @@
+package io.tidemark.backup.upkeep;
+
+import io.tidemark.backup.client.Meter;
+import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.format.Backups;
+import io.tidemark.backup.format.Catalog;
+import io.tidemark.backup.format.Listing;
+import io.tidemark.backup.format.Piece;
+import io.tidemark.backup.format.Pieces;
+import io.tidemark.backup.format.Summary;
+import io.tidemark.model.PartitionId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+
+/**
+ * Reads backups completely and checks every byte that a restore would read, without a cluster (W8). Consecutive backups
+ * share most pieces, and each piece is read once. One instance serves one command.
+ */
+public final class Verifier {
+    /** A backup, and a sentence for each of its first damaged files; none if it is whole. */
+    public record Verdict(String id, List<String> damage) {}
+
+    private static final int NAMED_FILES = 10;
+
+    private final Backups backups;
+    private final Host host;
+    private final Meter meter;
+    private final Map<Piece, String> damaged = new ConcurrentHashMap<>();
+    /** The last backup whose pieces were checked; null before the first. */
+    private Catalog checked;
+
+    public Verifier(Backups backups, Host host, Meter meter) {
+        this.backups = backups;
+        this.host = host;
+        this.meter = meter;
+    }
+
+    /** Verifies one backup. */
+    public Verdict verify(Summary backup) throws IOException {
+        meter.begin("verifying", backup.bytes());
+        return verify(backup.id(), backups.catalogs()).orElseThrow();
+    }
+
+    /** Verifies all backups, oldest first. Leaves out those that another command prunes meanwhile. */
+    public List<Verdict> verifyAll() throws IOException {
+        Listing files = backups.files();
+        meter.begin(
+                "verifying",
+                files.packSizes().values().stream().mapToLong(Long::longValue).sum());
+        List<Verdict> verdicts = new ArrayList<>();
+        Map<String, String> catalogs = files.catalogs();
+        for (String id : files.catalogs().keySet()) {
+            Optional<Verdict> verdict = verify(id, catalogs);
+            Map<String, String> now =
+                    verdict.isEmpty() || verdict.get().damage().isEmpty() ? catalogs : backups.catalogs();
+            if (!now.equals(catalogs) || !now.containsKey(id)) {
+                catalogs = now;
+                verdict = now.containsKey(id) ? verify(id, now) : Optional.empty();
+            }
+            verdict.ifPresent(verdicts::add);
+        }
+        return verdicts;
+    }
+
+    /** Returns nothing for a partial catalog. */
+    private Optional<Verdict> verify(String id, Map<String, String> files) throws IOException {
+        try {
+            if (files.containsKey(id) && backups.head(files.get(id)).summary().partial()) {
+                return Optional.empty();
+            }
+            return Optional.of(new Verdict(id, check(backups.load(id, files, checked))));
+        } catch (BackupException.Damaged e) {
+            return Optional.of(new Verdict(id, List.of(e.getMessage())));
+        }
+    }
+
+    private List<String> check(Catalog catalog) throws IOException {
+        List<Future<Map<Integer, String>>> tasks = new ArrayList<>();
+        for (PartitionId partition : new TreeSet<>(catalog.pieces().keySet())) {
+            tasks.add(host.start(() -> check(catalog, partition)));
+        }
+        Map<Integer, String> byPack = new TreeMap<>();
+        for (Future<Map<Integer, String>> task : tasks) {
+            Host.await(task).forEach(byPack::putIfAbsent);
+        }
+        checked = catalog;
+        return byPack.values().stream().limit(NAMED_FILES).toList();
+    }
+
+    /** Returns the damage by the number of the pack. */
+    private Map<Integer, String> check(Catalog catalog, PartitionId partition) throws IOException {
+        Pieces pieces = catalog.piecesOf(partition);
+        long knownTo = checked == null ? 0 : pieces.sharedTo(checked.piecesOf(partition));
+        Map<Integer, String> found = new HashMap<>();
+        for (Piece piece : pieces) {
+            // A run that began without a readable catalog may have used the number of a lost pack again.
+            if (piece.end() > knownTo
+                    || (catalog.depth() == 0 && !catalog.run(piece.pack()).equals(checked.run(piece.pack())))) {
+                try {
+                    backups.check(catalog, partition, piece);
+                    damaged.remove(piece);
+                } catch (BackupException.Damaged e) {
+                    damaged.put(piece, e.getMessage());
+                }
+                meter.add(piece.length());
+            }
+            if (found.size() < NAMED_FILES && damaged.containsKey(piece)) {
+                found.put(piece.pack(), damaged.get(piece));
+            }
+        }
+        return found;
+    }
+}

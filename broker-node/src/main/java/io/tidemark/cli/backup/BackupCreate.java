@@ -1,0 +1,243 @@
+package io.tidemark.cli.backup;
+
+import com.google.common.base.Throwables;
+import io.tidemark.backup.client.Meter;
+import io.tidemark.backup.client.NetworkBrokers;
+import io.tidemark.backup.create.BackupRun;
+import io.tidemark.backup.create.LiveCluster;
+import io.tidemark.backup.create.Sizes;
+import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.format.Backups;
+import io.tidemark.backup.format.Summary;
+import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.LocalHost;
+import io.tidemark.backup.upkeep.Pruner;
+import io.tidemark.cli.common.ClientCommand;
+import io.tidemark.cli.common.Cluster;
+import io.tidemark.cli.common.Failure;
+import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.cli.common.Progress;
+import io.tidemark.cli.common.Text;
+import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.Quantities;
+import io.tidemark.model.metadata.BackupOrder;
+import io.tidemark.store.Store;
+import io.tidemark.store.StoreException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Runs {@code tidemark backup create}: makes one backup, or one after the other. A repeating command outlasts every
+ * failure, except those of its first run that only the user can mend.
+ */
+@Command(
+        name = "create",
+        description =
+                "Backs up all topics, settings, group offsets, users, ACLs and quotas at one moment. Copies only what is new.")
+final class BackupCreate extends ClientCommand {
+    private static final Pattern RATE = Pattern.compile("([1-9]\\d{0,8})([KMG])(I?B)?");
+
+    @Parameters(paramLabel = "LOCATION", description = StoreCommand.LOCATION)
+    private String location;
+
+    @Option(
+            names = "--every",
+            paramLabel = "TIME",
+            converter = Length.class,
+            description = "keeps running, and begins a backup this often, such as 5m")
+    private Duration every;
+
+    @Option(names = "--keep", paramLabel = "TIME", converter = Length.class, description = BackupPrune.KEEP)
+    private Duration keep;
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "TOPIC",
+            split = ",",
+            description = "leaves these topics out; * stands for any characters")
+    private List<String> excluded = new ArrayList<>();
+
+    @Option(
+            names = "--rate",
+            paramLabel = "BYTES",
+            description = "copies at most this much a second, such as 500K, 50M or 1G")
+    private String rate;
+
+    @Option(
+            names = "--controllers",
+            paramLabel = "ID@HOST:PORT,...",
+            description = "the controllers, if this machine reaches them at other addresses than brokers do")
+    private String controllers;
+
+    private long bytesPerSecond = Long.MAX_VALUE;
+    private List<QuorumVoter> voters = List.of();
+    private boolean madeOne;
+
+    @Override
+    protected void checkUsage() {
+        if (every != null && every.isZero()) {
+            throw Failure.ofUsage("--every needs at least 1s");
+        }
+        if (!excluded.stream().allMatch(name -> name.matches("[\\w.*-]+"))) {
+            throw Failure.ofUsage("--exclude needs names of topics, in which * stands for any characters");
+        }
+        if (rate != null) {
+            Matcher parts = RATE.matcher(rate.toUpperCase(Locale.ROOT));
+            if (!parts.matches()) {
+                throw Failure.ofUsage("--rate needs a size such as 500K, 50M or 1G, not '" + rate + "'");
+            }
+            bytesPerSecond = Long.parseLong(parts.group(1)) << (10 * (1 + "KMG".indexOf(parts.group(2))));
+        }
+        try {
+            voters = controllers == null ? voters : QuorumVoter.withValidHosts(QuorumVoter.parseList(controllers));
+        } catch (IllegalArgumentException e) {
+            throw Failure.ofUsage("--controllers: " + e.getMessage());
+        }
+    }
+
+    /** The attempts of a cut can take this long in a cluster with failures. */
+    @Override
+    protected Map<String, String> defaults() {
+        return Map.of("client.id", "tidemark-backup", "request.timeout.ms", "30000");
+    }
+
+    @Override
+    protected void run(Cluster cluster) {
+        try (Store store = Store.openOrCreate(location);
+                LocalHost host = new LocalHost()) {
+            Backups backups = new Backups(store);
+            if (every == null) {
+                round(cluster, backups, host);
+            } else {
+                repeat(cluster, backups, host);
+            }
+        } catch (IOException e) {
+            throw new Failure(describe(e));
+        }
+    }
+
+    private void repeat(Cluster cluster, Backups backups, Host host) throws IOException {
+        for (boolean first = true; ; first = false) {
+            long nextMs = host.nowMs() + every.toMillis();
+            try {
+                round(cluster, backups, host);
+            } catch (IOException | KafkaException | Failure e) {
+                if (first && !madeOne && needsTheUser(e)) {
+                    throw e;
+                }
+                terminal.note("tidemark: " + describe(e));
+                terminal.note("the next backup begins in " + Quantities.time(Math.max(0, nextMs - host.nowMs())));
+            }
+            host.sleep(nextMs - host.nowMs());
+        }
+    }
+
+    private void round(Cluster cluster, Backups backups, Host host) throws IOException {
+        long beganMs = host.nowMs();
+        Summary backup;
+        try {
+            backup = create(cluster, backups, host);
+        } catch (StoreException e) {
+            // Otherwise a full store would never get room again.
+            if (e.kind() != StoreException.Kind.FULL || !makeRoom(backups, host)) {
+                throw e;
+            }
+            backup = create(cluster, backups, host);
+        }
+        report(backup, host.nowMs() - beganMs);
+        try {
+            new OwnCalls(cluster)
+                    .order(new BackupOrder.Note(
+                            backup.timeMs(), every == null ? 0 : every.toMillis(), backup.atomic()));
+        } catch (KafkaException e) {
+            terminal.note("warning: the cluster's health will not show this backup: " + Failure.describe(e));
+        }
+        prune(backups, host);
+        if (!backup.atomic()) {
+            throw new Failure("the backup " + backup.id() + " is " + BackupList.state(backup)
+                    + ", so a restore may tear transactions; repeat it when the cause is mended");
+        }
+    }
+
+    private Summary create(Cluster cluster, Backups backups, Host host) throws IOException {
+        Meter meter = new Meter(host::nowMs);
+        long patienceMs = cluster.timeout.toMillis();
+        Pattern names =
+                Pattern.compile(String.join("|", excluded).replace(".", "\\.").replaceAll("\\*+", ".*"));
+        try (LiveCluster source = new LiveCluster(cluster.admin, host, voters, patienceMs);
+                NetworkBrokers brokers = new NetworkBrokers(cluster.admin, cluster.settings(Map.of()));
+                Progress progress = Progress.ofLongWork(terminal, meter::text)) {
+            return BackupRun.create(
+                    new BackupRun.Ports(backups, source, brokers, host, meter, progress::note),
+                    new BackupRun.Choices(names.asMatchPredicate(), bytesPerSecond, Sizes.standard(patienceMs)));
+        }
+    }
+
+    private void report(Summary backup, long tookMs) {
+        Map<String, Object> fields = BackupList.asJson(backup);
+        fields.put("tookMs", tookMs);
+        print(
+                fields,
+                List.of("backup " + backup.id() + " of " + BackupList.time(backup) + " is " + BackupList.state(backup)
+                        + ": " + Text.count(backup.topics(), "topic") + ", " + Quantities.bytes(backup.bytes())
+                        + "; copied " + Quantities.bytes(backup.newBytes()) + " in "
+                        + Quantities.millis((double) tookMs)));
+        terminal.out().flush();
+        backup.problems().forEach(terminal::note);
+        if (!madeOne) {
+            terminal.note(
+                    "the backup is not encrypted; it lacks the nodes' files and private keys, so keep a copy of those too");
+        }
+        madeOne = true;
+    }
+
+    private boolean makeRoom(Backups backups, Host host) {
+        try {
+            return prune(backups, host);
+        } catch (IOException e) {
+            return false; // The full store is the failure to report.
+        }
+    }
+
+    /** Returns true if it has deleted anything. */
+    private boolean prune(Backups backups, Host host) throws IOException {
+        if (keep == null) {
+            return false;
+        }
+        Pruner.Result result =
+                new Pruner(backups, host, terminal::note).prune(System.currentTimeMillis() - keep.toMillis());
+        boolean deleted = result.freedBytes() > 0 || !result.deleted().isEmpty();
+        if (deleted) {
+            terminal.note(BackupPrune.describe(result));
+        }
+        return deleted;
+    }
+
+    private static boolean needsTheUser(Exception failure) {
+        return failure instanceof StoreException store
+                ? store.kind() != StoreException.Kind.UNAVAILABLE && store.kind() != StoreException.Kind.FULL
+                : failure instanceof BackupException
+                        || Throwables.getCausalChain(failure).stream()
+                                .anyMatch(cause -> cause instanceof AuthorizationException
+                                        || cause instanceof AuthenticationException);
+    }
+
+    private static String describe(Exception failure) {
+        if (failure instanceof StoreException store && store.kind() == StoreException.Kind.FULL) {
+            return failure.getMessage() + " Earlier backups are unharmed; 'tidemark backup prune' deletes old ones.";
+        }
+        return failure instanceof IOException ? failure.getMessage() : Failure.describe(failure);
+    }
+}

@@ -1,0 +1,60 @@
+package io.tidemark.cli.backup;
+
+import io.tidemark.backup.format.Backups;
+import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.Pruner;
+import io.tidemark.cli.common.Progress;
+import io.tidemark.cli.common.Table;
+import io.tidemark.cli.common.Text;
+import io.tidemark.model.Quantities;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Runs {@code tidemark backup prune}. */
+@Command(
+        name = "prune",
+        description = "Deletes old backups, and the files that no other backup needs. Needs no cluster.")
+final class BackupPrune extends StoreCommand {
+    static final String KEEP = "deletes the backups that are older, such as 14d; the newest complete one always stays";
+
+    @Option(names = "--keep", required = true, paramLabel = "TIME", converter = Length.class, description = KEEP)
+    private Duration keep;
+
+    @Option(names = "--dry-run", description = "only names the backups that would be deleted")
+    private boolean dryRun;
+
+    @Override
+    protected void run(Backups backups, Host host) throws IOException {
+        Pruner pruner = new Pruner(backups, host, terminal::note);
+        long fromMs = System.currentTimeMillis() - keep.toMillis();
+        Pruner.Result result;
+        try (Progress progress = Progress.ofLongWork(terminal, () -> "pruning")) {
+            result = dryRun ? pruner.preview(fromMs) : pruner.prune(fromMs);
+        }
+        print(
+                Table.object(
+                        "deleted",
+                        result.deleted(),
+                        "kept",
+                        result.kept(),
+                        "freedBytes",
+                        result.freedBytes(),
+                        "dryRun",
+                        dryRun),
+                dryRun
+                        ? Stream.concat(
+                                        result.deleted().stream().map(id -> "would delete " + id),
+                                        Stream.of("would keep " + Text.count(result.kept(), "backup")))
+                                .toList()
+                        : List.of(describe(result)));
+    }
+
+    static String describe(Pruner.Result result) {
+        return "deleted " + Text.count(result.deleted().size(), "backup") + ", freed "
+                + Quantities.bytes(result.freedBytes()) + ", kept " + result.kept();
+    }
+}

@@ -1,0 +1,55 @@
+package io.tidemark.cli.backup;
+
+import io.tidemark.backup.client.Meter;
+import io.tidemark.backup.format.Backups;
+import io.tidemark.backup.format.Summary;
+import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.Verifier;
+import io.tidemark.cli.common.Failure;
+import io.tidemark.cli.common.Progress;
+import io.tidemark.cli.common.Table;
+import io.tidemark.cli.common.Text;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Runs {@code tidemark backup verify}, which exits with 1 if a backup is damaged. */
+@Command(name = "verify", description = "Reads the backups completely, and checks their checksums. Needs no cluster.")
+final class BackupVerify extends StoreCommand {
+    @Option(names = "--id", paramLabel = "ID", description = "only this backup; the number before the hyphen suffices")
+    private String id;
+
+    @Override
+    protected void run(Backups backups, Host host) throws IOException {
+        List<Summary> all = backups.list(terminal::note);
+        Meter meter = new Meter(host::nowMs);
+        Verifier verifier = new Verifier(backups, host, meter);
+        List<Verifier.Verdict> verdicts;
+        try (Progress progress = Progress.ofLongWork(terminal, meter::text)) {
+            verdicts = id == null ? verifier.verifyAll() : List.of(verifier.verify(Backups.find(all, id)));
+        }
+        List<String> damaged = verdicts.stream()
+                .filter(verdict -> !verdict.damage().isEmpty())
+                .map(Verifier.Verdict::id)
+                .toList();
+        List<String> lines = new ArrayList<>(verdicts.stream()
+                .flatMap(verdict -> verdict.damage().stream())
+                .distinct()
+                .toList());
+        damaged.forEach(backup -> lines.add("backup " + backup + " is damaged"));
+        lines.add("verified " + Text.count(verdicts.size(), "backup") + ": "
+                + (damaged.isEmpty() ? "no damage" : damaged.size() + " damaged"));
+        print(
+                verdicts.stream()
+                        .map(verdict -> Table.object(
+                                "id", verdict.id(), "whole", verdict.damage().isEmpty(), "damage", verdict.damage()))
+                        .toList(),
+                lines);
+        if (!damaged.isEmpty()) {
+            throw new Failure(
+                    "new backups build on old packs; if a damaged pack has no other copy, move it away, and the next backup copies its records anew");
+        }
+    }
+}
