@@ -296,7 +296,7 @@ public final class Certificates implements AutoCloseable {
                     ? "has expired"
                     : "expires within " + (end.isBefore(now.plus(VERY_SOON)) ? VERY_SOON : SOON).toDays() + " days";
             warnings.add("the certificate of " + listener + " " + when + " (" + end
-                    + "); replace its file, or run 'tidemark cluster secure rotate'");
+                    + "); replace its file or secret. With an inventory, run 'tidemark cluster secure rotate'");
         }
         return warnings;
     }
