@@ -1,5 +1,6 @@
 package io.tidemark.broker.explore;
 
+import java.util.Collections;
 import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.core.replica.Effects;
 import io.tidemark.broker.core.replica.Fetch;
@@ -77,6 +78,9 @@ final class Broker {
         int ledEpoch = led ? replica.state().leaderEpoch() : -1;
         long mark = replica.highWatermark();
         take(input);
+        if (replica.state().copy().copied()) {
+            Source.checkCopy(id, log());
+        }
         boolean leadsOn = led && replica.leads() && replica.state().leaderEpoch() == ledEpoch;
         if (leadsOn && replica.highWatermark() < mark) {
             throw new Breach("R3.1: the mark of leader " + id + " goes down");
@@ -101,6 +105,8 @@ final class Broker {
             receive(answer);
         } else if (input instanceof Input.Append) {
             step(new ReplicaEvent.ProduceRequested(token++, (short) 1, Long.MAX_VALUE, 1, ProducerVerdict.FRESH));
+        } else if (input instanceof Input.Fill fill) {
+            step(Source.request(replica.stagedEnd(), fill.to()));
         } else if (input instanceof Input.Sync) {
             sync();
         } else if (input instanceof Input.Slow slow) {
@@ -159,12 +165,13 @@ final class Broker {
     }
 
     private void obey(Effects wanted) {
+        int before = records.size();
         for (Effect effect : wanted.list()) {
             obey(effect);
         }
         if (!synced) {
             sync();
-        } else if (wanted.list().stream().anyMatch(Effect.Stage.class::isInstance)) {
+        } else if (replica.leads() && records.size() > before) {
             step(new ReplicaEvent.Unsynced(replica.stagedEnd()));
         }
     }
@@ -180,6 +187,12 @@ final class Broker {
             write(stage.baseOffset(), List.of(stage.epoch()));
         } else if (effect instanceof Effect.StageFetched fetched) {
             write(records.size(), atHand.subList(fetched.from(), fetched.to()));
+        } else if (effect instanceof Effect.StageCopied copied) {
+            write(records.size(), List.of(copied.epoch()));
+        } else if (effect instanceof Effect.StageFillers gap) {
+            write(gap.from(), Collections.nCopies((int) (gap.to() - gap.from()), gap.epoch()));
+        } else if (effect instanceof Effect.ProduceAnswered answer && answer.error() == ErrorCode.INVALID_REQUEST) {
+            throw new Breach("M11: leader " + id + " refuses the source for good: " + answer.message());
         } else if (effect instanceof Effect.PersistEpochs persist) {
             epochs = persist.epochs();
         } else if (effect instanceof Effect.SetAside aside) {

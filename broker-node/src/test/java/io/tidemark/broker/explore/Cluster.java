@@ -116,6 +116,9 @@ final class Cluster {
         if (partition.leader() != partition.replicas().get(0) && left(state, ELECTIONS)) {
             moves.accept(Move.of(Move.Kind.ELECT_PREFERRED, 0, 0));
         }
+        if (partition.copy().copied() && bounds.get("copy") == 2) {
+            moves.accept(Move.of(Move.Kind.NAME, 0, 0));
+        }
         for (int min = 1; min <= BROKERS && left(state, MIN_ISRS); min++) {
             if (min != partition.minIsr()) {
                 moves.accept(Move.of(Move.Kind.MIN_ISR, min, 0));
@@ -147,7 +150,12 @@ final class Cluster {
             moves.accept(Move.of(Move.Kind.SYNC, id, 0));
         }
         if (face.leads()) {
-            if (left(state, APPENDS)) {
+            for (int to = face.log().end() + 1;
+                    !face.takesWrites() && to <= Math.min(Source.END, bounds.get("E"));
+                    to++) {
+                moves.accept(Move.of(Move.Kind.FILL, id, to));
+            }
+            if (face.takesWrites() && left(state, APPENDS)) {
                 moves.accept(Move.of(Move.Kind.APPEND, id, 0));
             }
             moves.accept(Move.of(Move.Kind.TICK, id, 0));
@@ -243,6 +251,8 @@ final class Cluster {
             case FETCH_LATE -> fetchLate(state, what);
             case FETCH_ARRIVES -> arrives(state, what);
             case APPEND -> spent(state, APPENDS) && step(state, what, append);
+            case FILL -> step(state, what, brokers.input(new Input.Fill(Move.more(move))));
+            case NAME -> decided(state, images.naming(state.image()));
             case SYNC -> step(state, what, brokers.input(new Input.Sync()));
             case SLOW -> spent(state, SLOW) && step(state, what, brokers.input(new Input.Slow(Move.more(move))));
             case TICK -> step(state, what, tick);
@@ -446,7 +456,8 @@ final class Cluster {
         }
         PartitionState partition = images.partition(image);
         state.addImage(image);
-        return partition.leaderEpoch() <= bounds.get("LE") && partition.partitionEpoch() <= bounds.get("PE");
+        return partition.leaderEpoch() - images.createdEpoch <= bounds.get("LE")
+                && partition.partitionEpoch() <= bounds.get("PE");
     }
 
     private boolean decideAndKeep(Draft state, int at) {

@@ -6,6 +6,7 @@ import io.tidemark.model.Check;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.WallTime;
+import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
@@ -18,6 +19,7 @@ import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.core.Controller;
 import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.quorum.core.DecideContext;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Numbers the states of the metadata. {@link Controller#decide} and the metadata fold are executed once for each state
@@ -80,6 +83,8 @@ final class Images {
     final PartitionId partition;
     /** The first state, in which all brokers are registered and unfenced. */
     final int first;
+    /** The first leader epoch of the partition. */
+    final int createdEpoch;
 
     Images(Bounds bounds) {
         ClusterImage image = ClusterImage.EMPTY;
@@ -89,18 +94,12 @@ final class Images {
             image = after(image, registration(id, "first", -1, "boot", List.of(), DirectoryState.UNKNOWN));
             image = after(image, new QuorumCommand.UnfenceBroker(ref(image, id)));
         }
-        image = after(
-                image,
-                new QuorumCommand.CreateTopics(
-                        List.of(new QuorumCommand.NewTopic(
-                                TOPIC,
-                                -1,
-                                -1,
-                                List.of(List.of(1, 2, 3)),
-                                Map.of(ClusterImage.MIN_ISR_KEY, String.valueOf(bounds.get("min"))))),
-                        false,
-                        ""));
-        partition = new PartitionId(image.topic(TOPIC).id(), 0);
+        image = after(image, creation(bounds));
+        TopicState topic = bounds.get("copy") == 0
+                ? image.topic(TOPIC)
+                : image.hiddenTopics().values().iterator().next();
+        partition = new PartitionId(topic.id(), 0);
+        createdEpoch = image.partition(partition).leaderEpoch();
         for (int id = 1; id <= Cluster.BROKERS; id++) {
             if (!bounds.isr().contains(id)) {
                 image = after(image, new QuorumCommand.FenceBrokers(List.of(ref(image, id)), ""));
@@ -108,10 +107,26 @@ final class Images {
             }
         }
         Check.that(
-                image.configs(ConfigResource.topic(TOPIC)).containsKey(ClusterImage.MIN_ISR_KEY)
-                        && image.partition(partition).isr().equals(bounds.isr()),
+                image.configs(ConfigResource.topic(topic.name())).containsKey(ClusterImage.MIN_ISR_KEY)
+                        && Set.copyOf(image.partition(partition).isr()).equals(Set.copyOf(bounds.isr())),
                 "the first state is as asked for");
         first = intern(image);
+    }
+
+    private static QuorumCommand creation(Bounds bounds) {
+        Map<String, String> configs = Map.of(ClusterImage.MIN_ISR_KEY, String.valueOf(bounds.get("min")));
+        if (bounds.get("copy") == 0) {
+            return new QuorumCommand.CreateTopics(
+                    List.of(new QuorumCommand.NewTopic(TOPIC, -1, -1, List.of(List.of(1, 2, 3)), configs)), false, "");
+        }
+        BackupOrder.NewCopy copy = new BackupOrder.NewCopy(TOPIC, 1, Cluster.BROKERS, configs, Source.LAST_EPOCH, 0);
+        return new QuorumCommand.BeginRestore(new BackupOrder.Begin("key", List.of(copy), false, false), "");
+    }
+
+    /** The command that makes the copied topic of this image writable. */
+    QuorumCommand naming(int image) {
+        return new QuorumCommand.NameTopics(
+                Map.of(partition.topicId(), (long) partition(image).leaderEpoch()), false, 1, "");
     }
 
     /** @param bootEvidence unchanged if the log is known to be unchanged */

@@ -34,6 +34,9 @@ sealed interface Input {
     /** One record with acks=1. */
     record Append() implements Input {}
 
+    /** A tool sends the {@link Source} from the end of the log up to this offset. */
+    record Fill(int to) implements Input {}
+
     /** A sync of all written records returns. */
     record Sync() implements Input {}
 

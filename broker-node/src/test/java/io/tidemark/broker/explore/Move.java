@@ -15,6 +15,10 @@ final class Move {
         /** A delayed fetch arrives; its answer is lost. */
         FETCH_ARRIVES,
         APPEND,
+        /** A tool sends the source up to an offset. */
+        FILL,
+        /** The copied topic gets its name and becomes writable. */
+        NAME,
         SYNC,
         /** A leader finds a replica slow. */
         SLOW,

@@ -104,6 +104,8 @@ final class Story {
             }
             case FETCH_ARRIVES -> line("serve " + taken(before, what));
             case APPEND -> line("append " + what + " count=1");
+            case FILL -> line("# a tool fills " + what + " up to offset " + Move.more(move));
+            case NAME -> command("# the topic becomes writable", before, after);
             case SYNC -> line("sync " + what);
             case SLOW -> line("slow " + what + " " + Move.more(move));
             case TICK -> line("pass 1  # deadlines of " + what);

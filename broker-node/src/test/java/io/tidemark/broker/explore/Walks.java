@@ -67,7 +67,7 @@ final class Walks {
             case RESTORE -> 30;
             case LEARN, FETCH, DECIDE, ANSWER, UNFENCE, SYNC -> 12;
             case FENCE, FENCE_BOTH, START, COPY -> 4;
-            case APPEND, FETCH_ARRIVES -> 2;
+            case APPEND, FILL, FETCH_ARRIVES -> 2;
             default -> 1;
         };
     }

@@ -34,6 +34,12 @@ public sealed interface Effect {
     /** Stage the part from {@code offset} on of the one batch in this byte range of the current fetch answer (G1.24). */
     record StageRest(int from, int to, int epoch, long offset) implements Effect {}
 
+    /** Stage the run with this index of a {@link ReplicaEvent.CopyRequested}, unchanged (M9). */
+    record StageCopied(long token, int run, int epoch) implements Effect {}
+
+    /** Stage batches without records for these offsets; {@code to} is exclusive (M12). */
+    record StageFillers(long from, long to, int epoch) implements Effect {}
+
     /** Record durably that the log is complete only if it ends at or above {@code offset} (G1.37). */
     record StoreCompleteFrom(long offset) implements Effect {
         @Override

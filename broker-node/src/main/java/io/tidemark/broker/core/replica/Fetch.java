@@ -39,6 +39,11 @@ public sealed interface Fetch {
                 boolean record) {
             this(replicaId, leaderEpoch, offset, lastFetchedEpoch, logStart, 0, clock, record);
         }
+
+        /** Returns this fetch at that offset, without an epoch to compare. */
+        OfFollower at(long other) {
+            return new OfFollower(replicaId, leaderEpoch, other, -1, logStart, settledTo, clock, record);
+        }
     }
 
     /**

@@ -214,6 +214,11 @@ final class Following {
                 return;
             }
             int epoch = first.epoch();
+            if (i == 0 && epoch < log.epochs().latestEpoch() && (state.copy().copied() || epoch < state.copy().firstOwnEpoch())) {
+                // A leader whose log began inside a gap did not know the epoch before that gap (M12).
+                truncate(log.endBefore(epoch + 1), "the leader has filled a gap in the earlier epoch " + epoch, effects);
+                return;
+            }
             Check.that(
                     epoch >= log.epochs().latestEpoch(),
                     "epochs of a log do not decrease (B22)",
@@ -249,7 +254,8 @@ final class Following {
     /** G1.33: prepares the log for compacted batches. Returns false if it has to start over instead. */
     private boolean admitted(ReplicaEvent.FetchAnswered answer, Effects effects) {
         long completeFrom = completeFrom(answer);
-        if (completeFrom <= log.end()) {
+        // Every leader of a copy has the same thinned batches, so an election need not restart it (M12).
+        if (completeFrom <= log.end() || state.copy().copied()) {
             return true;
         }
         Settlement leader = answer.compacted().settlement();

@@ -89,15 +89,20 @@ final class LeaderAppends {
     private void await(ReplicaEvent.ProduceRequested request, long required, long base, long nowMs, Effects effects) {
         // B25: a leader that is about to hand over acknowledges only what its successor has.
         if (request.acks() == -1 || request.acks() == 1 && leader.handOver() != null) {
-            long earliestMs = leader.isr().maximalSize() == 1 ? nowMs + OWN_WRITE_MS : Long.MIN_VALUE;
-            waiters.awaitMark(request.token(), required, base, Math.max(request.deadlineMs(), earliestMs));
-            if (required <= log.highWatermark()) {
-                markReached(effects);
-            }
+            awaitCommit(request.token(), required, base, request.deadlineMs(), nowMs, effects);
         } else if (required <= log.end()) {
             effects.add(new Effect.ProduceAnswered(request.token(), ErrorCode.NONE, base, log.logStart(), null));
         } else {
             waiters.awaitWrite(request.token(), required, base);
+        }
+    }
+
+    /** Answers a request with {@code base} once the high watermark has reached {@code required}. */
+    void awaitCommit(long token, long required, long base, long deadlineMs, long nowMs, Effects effects) {
+        long earliestMs = leader.isr().maximalSize() == 1 ? nowMs + OWN_WRITE_MS : Long.MIN_VALUE;
+        waiters.awaitMark(token, required, base, Math.max(deadlineMs, earliestMs));
+        if (required <= log.highWatermark()) {
+            markReached(effects);
         }
     }
 

@@ -23,7 +23,20 @@ final class LeaderReads {
             // B26: the follower keeps its records, and repeats its claim after a moment.
             error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
+        if (error == ErrorCode.NONE && leader.partition().copy().copied() && fetch.lastFetchedEpoch() > log.epochs().latestEpoch()) {
+            return newerThanCopy(fetch);
+        }
         return ReadRules.refusal(error, fetch, log);
+    }
+
+    /**
+     * Answers a follower whose last epoch is newer than a copied log, which has no entry of this leader (M10). After
+     * OFFSET_OUT_OF_RANGE it would find nothing to truncate, and send the same fetch for ever.
+     */
+    private ReadVerdict newerThanCopy(Fetch.OfFollower fetch) {
+        return fetch.offset() <= log.logStart()
+                ? ReadRules.refusal(ErrorCode.NONE, fetch.at(fetch.offset()), log)
+                : new ReadVerdict.Diverges(log.epochs().latestEpoch(), log.writtenEnd(), log.highWatermark(), log.logStart());
     }
 
     private ErrorCode error(Fetch.OfFollower fetch) {

@@ -1,5 +1,6 @@
 package io.tidemark.broker.core.replica;
 
+import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.Check;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.Map;
  *   metadata, brokers, feed   ISR, longer log, deletions, high watermark, joiners, report
  *   change accepted           the same
  *   change refused            the change; high watermark, if that releases joiners
- *   append                    staged, or refused, or answered at once
+ *   append, copy              staged, or refused, or answered at once
  *   written                   answers to acks=0 and 1, followers notified, high watermark with acks=all
  *   written, not yet synced   followers notified
  *   log start stored          deletions
@@ -73,8 +74,11 @@ final class Leading {
         leader.comparison().begin(nowMs);
         leader.trial().review();
         Leading leading = new Leading(leader, watchers, index, nowMs);
+        // The history of a copied log has only the epochs of its source (M10).
+        if (!state.copy().copied()) {
         log.epochs(log.epochs().assign(leader.leaderEpoch(), leader.epochStart()));
         effects.add(new Effect.PersistEpochs(log.epochs()));
+        }
         effects.say(
                 "leads with leader epoch %d from offset %d, partition epoch %d, high watermark %d, ISR %s, replicas %s",
                 leader.leaderEpoch(),
@@ -185,6 +189,10 @@ final class Leading {
         appends.produce(request, nowMs, effects);
     }
 
+    void copy(ReplicaEvent.CopyRequested request, long nowMs, Effects effects) {
+        new LeaderCopy(leader, appends).append(request, nowMs, effects);
+    }
+
     void produceRefused(long nowMs) {
         overtaking.refused(nowMs);
     }
@@ -230,6 +238,9 @@ final class Leading {
 
     /** Records the follower's progress before the fetch is answered. */
     ReadVerdict followerFetch(Fetch.OfFollower fetch, long nowMs, Effects effects) {
+        if (fetch.offset() > log.writtenEnd() && leader.partition().copy().copied()) {
+            return aheadInCopy(fetch, nowMs, effects);
+        }
         ReadVerdict refusal = reads.refusal(fetch, nowMs);
         if (refusal != null) {
             proposals.proposeLongerLog(nowMs, effects);
@@ -255,6 +266,15 @@ final class Leading {
             }
         }
         return reads.allowed(fetch);
+    }
+
+    /**
+     * Lets a follower that has copied more than this leader keep its records, and ask again after a moment (M10). If it
+     * truncated, a delayed fetch with its old offset would count as soon as this leader had copied the same records.
+     */
+    private ReadVerdict aheadInCopy(Fetch.OfFollower fetch, long nowMs, Effects effects) {
+        ReadVerdict verdict = followerFetch(fetch.at(log.writtenEnd()), nowMs, effects);
+        return verdict instanceof ReadVerdict.Allowed ? new ReadVerdict.Refused(ErrorCode.NOT_LEADER_OR_FOLLOWER) : verdict;
     }
 
     /** G1.31. A bound that is out of date loses nothing: each replica guards its own log (G1.33). */

@@ -81,7 +81,7 @@ public final class Replica {
         long now = time.ms();
         Effects effects = new Effects();
         if (event instanceof ReplicaEvent.ProduceRequested produce) {
-            if (leading == null) {
+            if (!takesWrites()) {
                 effects.add(
                         new Effect.ProduceAnswered(produce.token(), ErrorCode.NOT_LEADER_OR_FOLLOWER, -1, -1, null));
             } else {
@@ -168,6 +168,12 @@ public final class Replica {
                 effects.add(new Effect.RecordsDeleted(request.token(), ErrorCode.NOT_LEADER_OR_FOLLOWER, -1));
             } else {
                 leading.giveUp(request, now, effects);
+            }
+        } else if (event instanceof ReplicaEvent.CopyRequested copy) {
+            if (leading == null) {
+                effects.add(new Effect.ProduceAnswered(copy.token(), ErrorCode.NOT_LEADER_OR_FOLLOWER, -1, -1, null));
+            } else {
+                leading.copy(copy, now, effects);
             }
         } else if (event instanceof ReplicaEvent.SessionLeft left) {
             if (leading != null) {
@@ -417,6 +423,11 @@ public final class Replica {
 
     public boolean leads() {
         return leading != null;
+    }
+
+    /** True if this replica leads, and appends the batches of producers and markers: it is not being copied (M22). */
+    public boolean takesWrites() {
+        return leading != null && !state.copy().copied();
     }
 
     public boolean follows() {

@@ -35,6 +35,17 @@ public sealed interface ReplicaEvent {
         public static final short ACKS_NOBODY = 2;
     }
 
+    /**
+     * A tool sends the offsets {@code from} up to {@code to} of a copied partition (M9). The base offset of the answer is
+     * the offset at which the tool continues.
+     *
+     * @param runs the validated batches among these offsets, in order and without overlaps
+     */
+    record CopyRequested(long token, long from, long to, List<CopiedRun> runs, long deadlineMs) implements ReplicaEvent {}
+
+    /** Batches of one leader epoch that cover all offsets {@code from} up to {@code to}, exclusive. */
+    record CopiedRun(long from, long to, int epoch) {}
+
     /** R5.36: the broker has refused a batch for want of disk space, and its client will send it again. */
     record ProduceRefused() implements ReplicaEvent {}
 
