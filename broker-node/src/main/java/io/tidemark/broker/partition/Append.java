@@ -18,8 +18,10 @@ import java.util.concurrent.Executor;
  */
 class Append extends Work {
     static final int ANY_EPOCH = -1;
-    private static final String NO_ROOM =
-            "the disk of this broker has less than its reserve free (log.dir.reserve.bytes)";
+    static final String NO_ROOM = "the disk of this broker has less than its reserve free (log.dir.reserve.bytes)";
+    /** Explains M21 to the producer. */
+    private static final String FOREIGN_ID =
+            " was restored from another cluster, which may have used this producer id too; restart the producer";
 
     private final OpenPartition partition;
     private final ClientWrites writes;
@@ -85,6 +87,10 @@ class Append extends Work {
             return null;
         }
         BatchHeader header = batch.header();
+        if (partition.replica().state().copy().refusesProducer(header.producerId()) && !header.isControl()) {
+            answer(ErrorCode.POLICY_VIOLATION, -1, -1, partition.name() + FOREIGN_ID);
+            return null;
+        }
         ProducerVerdict verdict = verdict(header);
         if (verdict == null) {
             return null;
@@ -149,7 +155,7 @@ class Append extends Work {
     /** Returns the reason why this broker takes no such batch now, or NONE. */
     ErrorCode refusal() {
         if (leaderEpoch == ANY_EPOCH) {
-            return partition.replica().leads() ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+            return partition.replica().takesWrites() ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
         } else if (!partition.leadsIn(leaderEpoch)) {
             return ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
@@ -158,7 +164,9 @@ class Append extends Work {
 
     /** Called at the leader. Returns null if the batch has been answered, or waits and runs again later. */
     ProducerVerdict verdict(BatchHeader header) {
-        return header.hasProducerId() ? partition.log().producers().check(header) : ProducerVerdict.FRESH;
+        return header.hasProducerId()
+                ? partition.log().producers().check(header, partition.log().copiedEnd())
+                : ProducerVerdict.FRESH;
     }
 
     /** Answers with an error. Returns null, for {@link #verdict}. */

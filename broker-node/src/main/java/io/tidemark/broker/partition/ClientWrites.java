@@ -4,6 +4,7 @@ import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,16 +16,24 @@ import java.util.Map;
  */
 public final class ClientWrites {
     private final OpenPartition partition;
+    private final LogWriter writer;
     private final Map<Long, Append> appends = new HashMap<>();
+    private final Map<Long, CopyAppend> copies = new HashMap<>();
     private final Map<Long, DeletionSink> deletions = new HashMap<>();
 
-    ClientWrites(OpenPartition partition) {
+    ClientWrites(OpenPartition partition, LogWriter writer) {
         this.partition = partition;
+        this.writer = writer;
     }
 
     /** R5.3, R5.20-R5.32: appends one batch of a producer. */
     public void produce(ClientBatch batch, short acks, long deadlineMs) {
         partition.work().add(new Append(partition, this, batch, acks, deadlineMs));
+    }
+
+    /** Appends the batches of a tool to a copied partition (M9). */
+    public void copy(CopiedBatches batches, long deadlineMs) {
+        partition.work().add(new CopyAppend(partition, this, writer, batches, deadlineMs));
     }
 
     /**
@@ -36,7 +45,10 @@ public final class ClientWrites {
         partition.work().add(new Work() {
             @Override
             public ReplicaEvent run() {
-                if (partition.settings().onlyCompacted()) {
+                // A restore sets the log start offset of a copied partition, whatever its cleanup.policy.
+                PartitionState state = partition.replica().state();
+                if (partition.settings().onlyCompacted()
+                        && (state == null || !state.copy().copied())) {
                     sink.answered(ErrorCode.POLICY_VIOLATION, -1);
                     return null;
                 }
@@ -72,12 +84,27 @@ public final class ClientWrites {
         return token;
     }
 
+    long waits(CopyAppend copy) {
+        long token = partition.loop().nextToken();
+        copies.put(token, copy);
+        return token;
+    }
+
+    CopyAppend waitingCopy(long token) {
+        return copies.get(token);
+    }
+
     Append waiting(long token) {
         return appends.get(token);
     }
 
     void answer(Effect.ProduceAnswered answer) {
-        appends.remove(answer.token()).answer(answer);
+        Append append = appends.remove(answer.token());
+        if (append != null) {
+            append.answer(answer);
+        } else {
+            copies.remove(answer.token()).answer(answer);
+        }
     }
 
     void answer(Effect.RecordsDeleted deleted) {
@@ -88,6 +115,9 @@ public final class ClientWrites {
         List<Append> appending = new ArrayList<>(appends.values());
         appends.clear();
         appending.forEach(Append::refuse);
+        List<CopyAppend> copying = new ArrayList<>(copies.values());
+        copies.clear();
+        copying.forEach(CopyAppend::fail);
         List<DeletionSink> deleting = new ArrayList<>(deletions.values());
         deletions.clear();
         deleting.forEach(sink -> sink.answered(ErrorCode.KAFKA_STORAGE_ERROR, -1));

@@ -33,11 +33,12 @@ public final class LogCompaction implements Cleanable {
 
     /**
      * True if the log is compacted. Before the first metadata a partition has the broker's default policy, which may not
-     * be that of its topic. Called on the partition loop only.
+     * be that of its topic. A copied log waits until it is writable (M22). Called on the partition loop only.
      */
     public boolean wanted() {
         return partition.replica() != null
                 && partition.replica().state() != null
+                && !partition.replica().state().copy().copied()
                 && partition.settings().compacted();
     }
 
@@ -72,7 +73,9 @@ public final class LogCompaction implements Cleanable {
         work.run(() -> {
             SealedLog log = partition.log().sealed(partition.highWatermark());
             if (settles) {
+                // The horizons of restored tombstones have passed before the restored groups could read them (M22).
                 long bound = coordinator.loading()
+                                || partition.replica().state().copy().retentionRests(wallClockMs)
                         ? 0
                         : partition.replica().settledBound().offset();
                 partition.log().cleaned().allowSettling(log, bound, wallClockMs);

@@ -98,8 +98,7 @@ final class LogRepair {
         }
         SegmentLog log = partition.log();
         segment = segments.next();
-        repair = new SegmentRepair(
-                sealed, segment, log.logStartOffset(), log.cleaned().completeFrom() > 0);
+        repair = new SegmentRepair(sealed, segment, log.logStartOffset(), log.thinnedBelow() > 0);
         if (segment.size() > partition.directory().room().spareBytes()) {
             failed(new IOException("the disk has no room for a second copy of the segment"));
         } else {

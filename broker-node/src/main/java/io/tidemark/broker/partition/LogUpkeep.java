@@ -76,7 +76,7 @@ public final class LogUpkeep {
         public ReplicaEvent run() {
             SegmentLog log = partition.log();
             WorkOrder work = partition.work();
-            long limit = partition.replica().retentionLimit();
+            long limit = partition.replica().retentionLimit(wallClockMs);
             if (!log.needsRetention(wallClockMs, limit)) {
                 checked(before);
             } else if (work.swapping()) {
@@ -99,7 +99,7 @@ public final class LogUpkeep {
             }
             DeletedSegments all = before == null ? deleted : before.and(deleted);
             if (deleted.segments() > 0
-                    && log.needsRetention(wallClockMs, partition.replica().retentionLimit())) {
+                    && log.needsRetention(wallClockMs, partition.replica().retentionLimit(wallClockMs))) {
                 partition.loop().post(() -> partition.work().add(new Round(wallClockMs, all)));
             } else {
                 checked(all);

@@ -193,7 +193,7 @@ final class OpenPartition {
     }
 
     boolean leadsIn(int leaderEpoch) {
-        return replica.leads() && replica.state().leaderEpoch() == leaderEpoch;
+        return replica.takesWrites() && replica.state().leaderEpoch() == leaderEpoch;
     }
 
     /** May be called on any thread. */

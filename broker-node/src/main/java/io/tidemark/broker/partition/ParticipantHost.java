@@ -49,7 +49,14 @@ final class ParticipantHost {
                     partition.loop().transactions().settings(),
                     new TransactionPartition(partition.name().topic(), partition.id()),
                     this::view);
-            partition.log().producers().forEachOpen((id, state) -> tell(new ParticipantEvent.FoundOpen(id)));
+            long copiedEnd = partition.log().copiedEnd();
+            partition
+                    .log()
+                    .producers()
+                    .forEachOpen((id, state) -> tell(
+                            state.openTransactionStart() < copiedEnd
+                                    ? new ParticipantEvent.FoundCopied(id)
+                                    : new ParticipantEvent.FoundOpen(id)));
         }
         return participant;
     }
@@ -62,7 +69,7 @@ final class ParticipantHost {
     /** Called after new metadata. A new leader asks about the transactions that are open in its log (T0.8). */
     void review() {
         resignIfDeposed();
-        if (partition.replica().leads()
+        if (partition.replica().takesWrites()
                 && partition.log().producers().oldestOpenTransaction().isPresent()) {
             participant();
         }
@@ -128,7 +135,13 @@ final class ParticipantHost {
         } else if (effect instanceof ParticipantEffect.Abort abort) {
             Producer producer = abort.marker().producer();
             ownMarkers.accept(abort.marker(), error -> {
-                if (error == ErrorCode.NONE) {
+                if (error == ErrorCode.NONE && abort.copied()) {
+                    partition
+                            .loop()
+                            .log(
+                                    partition.name(),
+                                    () -> "aborted the transaction of " + producer + ", which was open in the backup");
+                } else if (error == ErrorCode.NONE) {
                     OpenPartition.LOG.warn(
                             "[{}] aborted the open transaction of {}: its coordinator has ended it, but the marker is"
                                     + " not in this log. If it was committed, its records in this partition are lost;"

@@ -81,7 +81,7 @@ public final class PartitionHost {
         this.work = partition.work();
         this.writer = new LogWriter(partition);
         this.damage = new DamageWatch(partition);
-        this.writes = new ClientWrites(partition);
+        this.writes = new ClientWrites(partition, writer);
         this.transactions = new TransactionWrites(partition, writes);
         this.reads = new PartitionReads(partition, damage);
         this.coordinator = new CoordinatorAccess(partition, writes, damage);
@@ -307,6 +307,7 @@ public final class PartitionHost {
             @Override
             public ReplicaEvent run() {
                 partition.loop().rosterChanged();
+                log().firstOwnEpoch(changed.state().copy().firstOwnEpoch());
                 return !replica().beginsEpoch(changed.state()) || writer.allCounts(this) ? changed : null;
             }
         });

@@ -137,10 +137,10 @@ public final class Turn implements WorkOrder.Owner {
         }
     }
 
-    /** T3.18. A leader need not do this: it asks the coordinator about each transaction that is open in its log. */
+    /** T3.18, M22. A leader that takes writes asks the coordinator about each open transaction instead. */
     private void closeDeletedTransactions() {
         Replica replica = partition.replica();
-        if (!replica.leads() && partition.log().closeForgottenTransactions(replica.storedLogStart())) {
+        if (!replica.takesWrites() && partition.log().closeForgottenTransactions(replica.storedLogStart())) {
             tellLater(new ReplicaEvent.TransactionsRebuilt());
         }
     }
@@ -181,6 +181,10 @@ public final class Turn implements WorkOrder.Owner {
             coordinator.markMoved(moved.highWatermark());
         } else if (effect instanceof Effect.Notify notify) {
             loop.notifyWatchers(notify.watchers(), partition.id(), notify.data());
+        } else if (effect instanceof Effect.StageCopied run) {
+            return stageCopied(run, writes.waitingCopy(run.token()).bytes(run.run()), run.epoch());
+        } else if (effect instanceof Effect.StageFillers gap) {
+            return stage(gap);
         } else if (effect.waits()) {
             return block(effect);
         } else {
@@ -258,7 +262,9 @@ public final class Turn implements WorkOrder.Owner {
     private static boolean stages(Effect effect) {
         return effect instanceof Effect.Stage
                 || effect instanceof Effect.StageFetched
-                || effect instanceof Effect.StageRest;
+                || effect instanceof Effect.StageRest
+                || effect instanceof Effect.StageCopied
+                || effect instanceof Effect.StageFillers;
     }
 
     private void storeEpochs(EpochHistory epochs) {
@@ -311,6 +317,24 @@ public final class Turn implements WorkOrder.Owner {
         loop.stagedIn(this);
     }
 
+    private ReplicaEvent stage(Effect.StageFillers gap) {
+        try {
+            return stageCopied(gap, BatchBuilder.fillers(gap.from(), gap.to(), gap.epoch()), gap.epoch());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private ReplicaEvent stageCopied(Effect effect, ByteBuffer batches, int epoch) {
+        if (partition.log().needsRoll(batches.remaining(), BatchHeader.maxTimestamp(batches, batches.position()))) {
+            return block(effect);
+        }
+        partition.count(Counted.BYTES_IN, batches.remaining());
+        partition.log().stage(batches, epoch);
+        loop.stagedIn(this);
+        return null;
+    }
+
     private void storeLogStart(long logStart) {
         LogDirectory directory = partition.directory();
         LogStartStore starts = directory.logs().starts();
@@ -357,7 +381,7 @@ public final class Turn implements WorkOrder.Owner {
             truncate(log.cleaned().completeEnd(cut.offset()), () -> log.truncateTo(cut.offset()));
         } else if (effect instanceof Effect.TruncateFully cut) {
             truncate(cut.offset(), () -> log.truncateFullyAndStartAt(cut.offset()));
-        } else if (effect instanceof Effect.Stage || effect instanceof Effect.StageFetched) {
+        } else if (stages(effect)) {
             // The active segment is full.
             partition.wantAgain(effect);
             work.pauseAtOnce(partition.timed(Cause.ROLL, log::roll), () -> null);

@@ -43,6 +43,12 @@ final class PlainRecords {
                         .walk(header, maxRecordBytes, keyed, earliestMs, latestMs);
     }
 
+    /** Like {@link #areSound}, for a batch from a log, to which no limits apply (M9). */
+    static boolean areReadable(ByteBuffer records, BatchHeader header) {
+        return new PlainRecords(records, records.position(), records.limit())
+                .walk(header, Integer.MAX_VALUE, false, 0, Long.MAX_VALUE);
+    }
+
     private boolean walk(BatchHeader header, int maxRecordBytes, boolean keyed, long earliestMs, long latestMs) {
         long max = -1;
         for (int i = 0; i < header.count(); i++) {

@@ -8,12 +8,14 @@ import io.tidemark.broker.partition.TransactionalWrite;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.loop.Slices;
+import io.tidemark.broker.partition.traffic.CopyRequest;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.KafkaIds;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.function.Consumer;
@@ -31,7 +33,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Handles Produce: passes the batch of each partition to the loop of that partition, and responds when the outcome of
- * all batches is known (R5.1-R5.11). A request with many or large batches is passed on in slices (X22).
+ * all batches is known (R5.1-R5.11). A request with many or large batches is passed on in slices (X22). A {@link
+ * CopyRequest} takes the same way.
  */
 public final class ProduceHandler implements ApiHandler {
     /** From this version on clients leave it to the leader to add the partition to their transaction (T3.3). */
@@ -67,6 +70,9 @@ public final class ProduceHandler implements ApiHandler {
         private final long deadlineMs;
         private final TopicLookup names = new TopicLookup(image.get());
         private final Errors requestRefusal;
+        /** True for a {@link CopyRequest}. */
+        private final boolean copies;
+
         private final Iterator<ProduceRequestData.TopicProduceData> topics;
 
         // The topic that is being passed on.
@@ -78,6 +84,7 @@ public final class ProduceHandler implements ApiHandler {
         private Rows(ProduceAnswer answer, long deadlineMs) {
             this.answer = answer;
             this.deadlineMs = deadlineMs;
+            this.copies = answer.request().acks() == CopyRequest.ACKS;
             this.requestRefusal = refusal(answer.request(), answer.call().rights());
             this.topics = answer.request().data().topicData().iterator();
         }
@@ -94,6 +101,8 @@ public final class ProduceHandler implements ApiHandler {
                 ProduceResponseData.PartitionProduceResponse row = ProduceAnswer.row(topicRows, data.index());
                 if (topicRefusal != Errors.NONE) {
                     answer.refuse(row, topicRefusal, null);
+                } else if (copies) {
+                    copy(topic, data, row, answer, deadlineMs);
                 } else {
                     produce(topic, data, row, answer, answer.request().acks(), deadlineMs);
                 }
@@ -105,7 +114,9 @@ public final class ProduceHandler implements ApiHandler {
         private boolean hasRow() {
             while (!left.hasNext() && topics.hasNext()) {
                 ProduceRequestData.TopicProduceData asked = topics.next();
-                topic = names.topic(asked.name(), asked.topicId());
+                topic = copies
+                        ? names.image().anyTopic(KafkaIds.topicId(asked.topicId()))
+                        : names.topic(asked.name(), asked.topicId());
                 topicRefusal = requestRefusal != Errors.NONE
                         ? requestRefusal
                         : refusal(asked, topic, answer.call(), answer.request());
@@ -137,6 +148,9 @@ public final class ProduceHandler implements ApiHandler {
 
     /** Returns the error for all partitions of the request, or NONE (X12). */
     private static Errors refusal(ProduceRequest request, Rights rights) {
+        if (request.acks() == CopyRequest.ACKS) {
+            return rights.mayOnCluster(AclOperation.ALTER) ? Errors.NONE : Errors.CLUSTER_AUTHORIZATION_FAILED;
+        }
         String id = request.transactionalId();
         boolean allowed =
                 id == null || id.isEmpty() || rights.may(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
@@ -148,6 +162,9 @@ public final class ProduceHandler implements ApiHandler {
             ProduceRequestData.TopicProduceData asked, TopicState topic, Call call, ProduceRequest request) {
         Rights rights = call.rights();
         Errors unknown = topic == null ? TopicLookup.unknown(asked.topicId()) : Errors.NONE;
+        if (request.acks() == CopyRequest.ACKS) {
+            return asked.name().isEmpty() ? unknown : Errors.INVALID_REQUIRED_ACKS;
+        }
         boolean allowed = topic != null
                 ? isDeadLetter(call, topic) || rights.mayWrite(topic)
                 : unknown == Errors.UNKNOWN_TOPIC_ID
@@ -203,6 +220,21 @@ public final class ProduceHandler implements ApiHandler {
                 batch.release();
             }
         }.start();
+    }
+
+    private void copy(
+            TopicState topic,
+            ProduceRequestData.PartitionProduceData data,
+            ProduceResponseData.PartitionProduceResponse row,
+            ProduceAnswer answer,
+            long deadlineMs) {
+        CopiedRow batches = new CopiedRow(data, answer, row);
+        Consumer<Errors> refuse = error -> {
+            answer.refuse(row, error, null);
+            batches.release();
+        };
+        new PartitionRows(partitions, answer.gather())
+                .ask(topic, data.index(), refuse, host -> host.writes().copy(batches, deadlineMs));
     }
 
     private void produceInTransaction(

@@ -44,7 +44,7 @@ final class ProducedBatch implements ClientBatch {
      */
     private static final int MAX_RECORDS = 1_000_000;
     /** Limit of the decompressed records of a batch, unless the topic allows even larger batches. */
-    private static final long MAX_UNPACKED_BYTES = 64L << 20;
+    static final long MAX_UNPACKED_BYTES = 64L << 20;
 
     // X22: the most that an event loop validates. The limit on decompressed bytes applies to what the structure of a
     // batch proves, which for gzip is a thousand times its size: a full batch of Kafka's default producer stays below.
@@ -53,7 +53,7 @@ final class ProducedBatch implements ClientBatch {
     private static final long QUICK_REBUILT_BYTES = 256 << 10;
     private static final long QUICK_REQUEST_NANOS = 15_000_000;
 
-    private static final ThreadLocal<BufferSupplier> BUFFERS = ThreadLocal.withInitial(BufferSupplier::create);
+    static final ThreadLocal<BufferSupplier> BUFFERS = ThreadLocal.withInitial(BufferSupplier::create);
 
     /** Receives the outcome of the batch. */
     interface Outcome {
@@ -225,7 +225,7 @@ final class ProducedBatch implements ClientBatch {
         return stored;
     }
 
-    private static RefusedException refused(Throwable failure) {
+    static RefusedException refused(Throwable failure) {
         KafkaStorageException ours = OwnFaults.in(failure);
         if (ours != null) {
             return new RefusedException(ours);

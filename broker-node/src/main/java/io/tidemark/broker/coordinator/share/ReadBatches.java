@@ -41,16 +41,16 @@ final class ReadBatches {
      * Reads batches until {@code wanted} records lie at or above {@code newFrom}. Returns false if the first is
      * damaged.
      *
-     * @param completeFrom only below this offset may a read begin later than it was asked to
+     * @param thinnedBelow only below this offset may a read begin later than it was asked to
      */
-    boolean scan(long newFrom, long wanted, long completeFrom) {
+    boolean scan(long newFrom, long wanted, long thinnedBelow) {
         SliceBatches walk = new SliceBatches(slice);
         try {
             long found = 0;
             SliceBatches.Placed batch = walk.next();
             // No checksum covers the offset of a batch, and a wrong one would pass for a gap.
             if (batch == null
-                    || batch.header().baseOffset() > Math.max(from, completeFrom)
+                    || batch.header().baseOffset() > Math.max(from, thinnedBelow)
                     || batch.header().lastOffset() < from) {
                 return false;
             }

@@ -99,17 +99,17 @@ final class RecordDispatcher {
 
         private void scan(SharePlace.Chunk chunk) {
             ReadBatches batches = new ReadBatches(chunk, turn.offer().first());
-            long completeFrom = place.partition().log().cleaned().completeFrom();
+            long thinnedBelow = place.partition().log().thinnedBelow();
             Runnable scan = () -> {
                 boolean sound = false;
                 try {
-                    sound = batches.scan(turn.newFrom(), wanted, completeFrom);
+                    sound = batches.scan(turn.newFrom(), wanted, thinnedBelow);
                 } finally {
                     ReadBatches found = sound ? batches : null;
                     place.loop().execute(() -> scanned(chunk.slice(), found));
                 }
             };
-            if (chunk.slice().length() > MOST_BYTES_ON_LOOP || turn.offer().first() < completeFrom) {
+            if (chunk.slice().length() > MOST_BYTES_ON_LOOP || turn.offer().first() < thinnedBelow) {
                 place.partition().directory().workers().readers().execute(scan);
             } else {
                 scan.run();

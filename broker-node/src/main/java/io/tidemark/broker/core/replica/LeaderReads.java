@@ -23,7 +23,9 @@ final class LeaderReads {
             // B26: the follower keeps its records, and repeats its claim after a moment.
             error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
-        if (error == ErrorCode.NONE && leader.partition().copy().copied() && fetch.lastFetchedEpoch() > log.epochs().latestEpoch()) {
+        if (error == ErrorCode.NONE
+                && leader.partition().copy().copied()
+                && fetch.lastFetchedEpoch() > log.epochs().latestEpoch()) {
             return newerThanCopy(fetch);
         }
         return ReadRules.refusal(error, fetch, log);
@@ -36,7 +38,8 @@ final class LeaderReads {
     private ReadVerdict newerThanCopy(Fetch.OfFollower fetch) {
         return fetch.offset() <= log.logStart()
                 ? ReadRules.refusal(ErrorCode.NONE, fetch.at(fetch.offset()), log)
-                : new ReadVerdict.Diverges(log.epochs().latestEpoch(), log.writtenEnd(), log.highWatermark(), log.logStart());
+                : new ReadVerdict.Diverges(
+                        Math.max(0, log.epochs().latestEpoch()), log.writtenEnd(), log.highWatermark(), log.logStart());
     }
 
     private ErrorCode error(Fetch.OfFollower fetch) {

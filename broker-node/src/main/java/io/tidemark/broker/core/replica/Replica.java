@@ -456,9 +456,9 @@ public final class Replica {
         return log.stableOffset();
     }
 
-    /** R3.17: retention may delete below this offset; 0 unless this replica leads. */
-    public long retentionLimit() {
-        return leading == null ? 0 : log.highWatermark();
+    /** R3.17: retention may delete below this offset; 0 unless this replica leads, and during and after a copy (M22). */
+    public long retentionLimit(long wallClockMs) {
+        return leading == null || state.copy().retentionRests(wallClockMs) ? 0 : log.highWatermark();
     }
 
     /** G1.31: how far all replicas are settled, as the leader has last found or told. */

@@ -61,7 +61,7 @@ final class MarkerRules {
         return new MarkerVerdict.Write(changed(marker, marker.commit(), Math.min(marker.coordinatorEpoch(), highest)));
     }
 
-    private static Marker changed(Marker marker, boolean commit, int coordinatorEpoch) {
+    static Marker changed(Marker marker, boolean commit, int coordinatorEpoch) {
         return new Marker(marker.producer(), commit, coordinatorEpoch, marker.newClient(), marker.decisionOffset());
     }
 

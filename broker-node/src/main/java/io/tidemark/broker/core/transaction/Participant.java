@@ -20,6 +20,7 @@ import java.util.function.LongFunction;
  * <pre>
  *   (none)      --a batch waits----------------------------&gt; Registering (T3.3)
  *   (none)      --open in the log at the election----------&gt; Inquiring   (T3.4)
+ *   (none)      --open in the part that was copied---------&gt; Aborting    (M23)
  *   Registering --yes--------------------------------------&gt; Registered: batches are appended
  *   Registering --no, or the batches' deadline-------------&gt; (none): they are refused (T3.5)
  *   Inquiring   --the transaction is open with us----------&gt; Registered
@@ -48,6 +49,9 @@ public final class Participant {
 
         /** The number of batches that were waiting when the question left. A refusal says nothing about later ones. */
         private int askedFor;
+
+        /** True while a transaction is open that was copied. The coordinator knows it only by another topic. */
+        private boolean copied;
 
         private boolean aborting;
         private boolean coordinatorBusy;
@@ -102,6 +106,10 @@ public final class Participant {
             markerWritten(written.marker());
         } else if (event instanceof ParticipantEvent.FoundOpen found) {
             advance(entry(found.producerId()));
+        } else if (event instanceof ParticipantEvent.FoundCopied found) {
+            Entry entry = entry(found.producerId());
+            entry.copied = true;
+            advance(entry);
         } else if (event instanceof ParticipantEvent.AbortEnded ended) {
             abortEnded(entries.get(ended.producerId()));
         } else if (event instanceof ParticipantEvent.Tick) {
@@ -135,6 +143,7 @@ public final class Participant {
     /** Releases the batches that need not wait, and asks the next question. Called after each change of an entry. */
     private void advance(Entry entry) {
         ProducerView known = log.apply(entry.producerId);
+        entry.copied &= known.open();
         while (!entry.batches.isEmpty()) {
             short epoch = entry.batches.peek().producer().epoch();
             if (epoch < Math.max(known.epoch(), entry.registered)) {
@@ -147,7 +156,9 @@ public final class Participant {
             }
         }
         if (entry.question == null && !entry.aborting && entry.askAgainMs == NEVER) {
-            if (known.open() && known.epoch() != entry.registered) {
+            if (entry.copied) {
+                abort(entry, new Producer(entry.producerId, (short) Math.max(0, known.epoch())), known);
+            } else if (known.open() && known.epoch() != entry.registered) {
                 ask(entry, new Request.Inquire(new Producer(entry.producerId, known.epoch()), partition));
             } else if (!entry.batches.isEmpty()) {
                 ask(entry, registration(entry.batches.peek()));
@@ -188,9 +199,7 @@ public final class Participant {
         boolean inquiry = asked.request() instanceof Request.Inquire;
         if (inquiry && answer.error() == ErrorCode.TRANSACTION_ABORTABLE) {
             // The coordinator has proved that it leads (T2.28). Its epoch may be low if its topic was created again.
-            entry.aborting = true;
-            effects.add(new ParticipantEffect.Abort(
-                    new Marker(producer, false, Math.max(0, known.coordinatorEpoch()), false, Marker.NO_DECISION)));
+            abort(entry, producer, known);
         } else if (answer.coordinatorEpoch() < Math.max(0, known.coordinatorEpoch())) {
             // No coordinator has decided, or one whose successor has already ended a transaction of this producer.
             pause(entry);
@@ -204,6 +213,12 @@ public final class Participant {
             refuse(entry, producer, answer.error());
         }
         advance(entry);
+    }
+
+    private void abort(Entry entry, Producer producer, ProducerView known) {
+        entry.aborting = true;
+        Marker marker = new Marker(producer, false, Math.max(0, known.coordinatorEpoch()), false, Marker.NO_DECISION);
+        effects.add(new ParticipantEffect.Abort(marker, entry.copied));
     }
 
     private void refuse(Entry entry, Producer producer, ErrorCode error) {
@@ -308,7 +323,11 @@ public final class Participant {
      * @param coordinatorEpoch the epoch of the producer's coordinator in this broker's metadata; -1 if it has none
      */
     public MarkerVerdict judge(Marker marker, int coordinatorEpoch) {
-        return markers.judge(marker, coordinatorEpoch);
+        Entry entry = entries.get(marker.producer().id());
+        // The producer may have added this partition to a later transaction, whose batches still wait (M23).
+        boolean endsCopied = entry != null && entry.copied;
+        return markers.judge(
+                endsCopied ? MarkerRules.changed(marker, false, marker.coordinatorEpoch()) : marker, coordinatorEpoch);
     }
 
     /** When the next {@link ParticipantEvent.Tick} is due; {@link Long#MAX_VALUE} if nothing waits for time. */

@@ -10,6 +10,10 @@ public sealed interface ParticipantEffect {
     /** Refuse a waiting batch with this error. With NONE, check the batch again, and append it if it passes. */
     record Released(long token, ErrorCode error) implements ParticipantEffect {}
 
-    /** Write this marker, because no coordinator will send one. Then report {@link ParticipantEvent.AbortEnded}. */
-    record Abort(Marker marker) implements ParticipantEffect {}
+    /**
+     * Write this marker, because no coordinator will send one. Then report {@link ParticipantEvent.AbortEnded}.
+     *
+     * @param copied true if the transaction is from the source of a copy, false if its marker was lost
+     */
+    record Abort(Marker marker, boolean copied) implements ParticipantEffect {}
 }

@@ -20,6 +20,9 @@ public sealed interface ParticipantEvent {
     /** The log has an open transaction of this producer id from before this leader epoch. */
     record FoundOpen(long producerId) implements ParticipantEvent {}
 
+    /** The log has an open transaction of this producer id that was copied from another log (M23). */
+    record FoundCopied(long producerId) implements ParticipantEvent {}
+
     /** A question was answered, or its connection has failed. */
     record Answered(ParticipantEffect.Ask asked, Answer answer) implements ParticipantEvent {}
 

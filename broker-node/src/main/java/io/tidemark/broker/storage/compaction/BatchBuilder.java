@@ -38,6 +38,16 @@ public final class BatchBuilder {
         return builder.build(end, epoch, 0);
     }
 
+    /** Like {@link #empty}, with as many batches as the range needs: one spans less than 2^31 offsets (M12). */
+    public static ByteBuffer fillers(long offset, long end, int epoch) throws IOException {
+        ByteBuffer all =
+                ByteBuffer.allocate(Math.toIntExact(((end - offset - 1) / Integer.MAX_VALUE + 1) * BatchHeader.SIZE));
+        for (long from = offset; from < end; from += Integer.MAX_VALUE) {
+            all.put(empty(from, Math.min(end, from + Integer.MAX_VALUE), epoch));
+        }
+        return all.flip();
+    }
+
     /** Like {@link #rest}, but the part ends at {@code end}, exclusive (G3.5). */
     public static ByteBuffer part(ByteBuffer batch, long offset, long end) throws IOException {
         ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate());

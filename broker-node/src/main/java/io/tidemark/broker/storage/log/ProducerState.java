@@ -32,6 +32,18 @@ public record ProducerState(
         return !batches.isEmpty() && batches.get(batches.size() - 1).lastOffset() < offset;
     }
 
+    /** Returns this state without the batches below that offset; null if it has only such batches. */
+    ProducerState since(long offset) {
+        if (batches.isEmpty() || batches.get(0).lastOffset() >= offset) {
+            return this;
+        }
+        List<Batch> later =
+                batches.stream().filter(batch -> batch.lastOffset() >= offset).toList();
+        return later.isEmpty()
+                ? null
+                : new ProducerState(epoch, later, lastTimestamp, openTransactionStart, coordinatorEpoch);
+    }
+
     ProducerState withoutTransaction() {
         return new ProducerState(epoch, batches, lastTimestamp, -1, coordinatorEpoch);
     }

@@ -69,8 +69,21 @@ public final class ProducerStates {
      * sequence. Replicated batches are appended without this check (R5.34).
      */
     public ProducerVerdict check(BatchHeader header) {
+        return check(header, 0);
+    }
+
+    /**
+     * Like {@link #check(BatchHeader)}, but ignores the sequences of the batches below {@code copiedEnd}. The producer has
+     * sent those to another topic, so none of its batches repeats or continues them (M21).
+     */
+    public ProducerVerdict check(BatchHeader header, long copiedEnd) {
         long id = header.producerId();
-        ProducerVerdict verdict = check(id, header.producerEpoch(), header.baseSequence(), header.lastSequence());
+        ProducerState state = byId.get(id);
+        if (copiedEnd > 0 && state != null && header.producerEpoch() >= state.epoch()) {
+            state = state.since(copiedEnd);
+        }
+        ProducerVerdict verdict =
+                check(state, id, header.producerEpoch(), header.baseSequence(), header.lastSequence());
         if (verdict instanceof ProducerVerdict.Accept accept
                 && !accept.producerKnown()
                 && header.baseSequence() > 0
@@ -89,7 +102,11 @@ public final class ProducerStates {
 
     /** Checks epoch and sequence numbers of a batch by the rules R5.31 and R5.32. */
     public ProducerVerdict check(long producerId, short epoch, int firstSequence, int lastSequence) {
-        ProducerState state = byId.get(producerId);
+        return check(byId.get(producerId), producerId, epoch, firstSequence, lastSequence);
+    }
+
+    private static ProducerVerdict check(
+            ProducerState state, long producerId, short epoch, int firstSequence, int lastSequence) {
         if (state == null) {
             return new ProducerVerdict.Accept(false);
         }

@@ -4,6 +4,7 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import io.tidemark.model.Check;
+import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
@@ -46,6 +47,8 @@ public final class SegmentLog {
     private volatile long logStart;
 
     private boolean broken;
+    /** Batches of lower leader epochs were copied from another log (M23); 0 if none were. */
+    private int firstOwnEpoch;
 
     /** Called before bytes are cut off a log, so that no checkpoint refers to bytes that are gone or were replaced. */
     @FunctionalInterface
@@ -128,6 +131,35 @@ public final class SegmentLog {
     /** The start offset of each leader epoch. {@link StoredEpochs} says when the file differs. */
     public EpochHistory epochs() {
         return epochs.history();
+    }
+
+    /** Sets the leader epoch in which a copied log became writable. Only the metadata stores it. */
+    public void firstOwnEpoch(int epoch) {
+        firstOwnEpoch = epoch;
+    }
+
+    /**
+     * Returns the offset at which the batches that were copied from another log end. Returns 0 if the log has none, also
+     * once they are deleted: the history then no longer tells them from deleted batches of its own.
+     */
+    public long copiedEnd() {
+        if (firstOwnEpoch == 0) {
+            return 0;
+        }
+        List<EpochAndOffset> entries = epochs.history().entries();
+        long end = tail.stagedEnd();
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            if (entries.get(i).epoch() < firstOwnEpoch) {
+                return end;
+            }
+            end = entries.get(i).offset();
+        }
+        return 0;
+    }
+
+    /** Returns the offset below which batches may lack records, after compaction here or in the source of a copy. */
+    public long thinnedBelow() {
+        return Math.max(cleaned.completeFrom(), copiedEnd());
     }
 
     /** The idempotent producers, including those of staged batches. */
@@ -271,7 +303,7 @@ public final class SegmentLog {
                 tail.end(),
                 maxBytes,
                 atLeastOneBatch,
-                skipEmpty && offset < cleaned.completeFrom(),
+                skipEmpty && offset < thinnedBelow(),
                 settings.disk().hotBytes());
     }
 

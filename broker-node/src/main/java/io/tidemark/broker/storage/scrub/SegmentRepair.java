@@ -194,11 +194,14 @@ public final class SegmentRepair {
         return !compacted && cleanedTo == 0;
     }
 
-    /** No replica serves offsets below the log start offset, so an empty batch takes their place. */
+    /** No replica serves offsets below the log start offset, so empty batches take their place. */
     private void coverDeleted(long to) throws IOException {
         if (end < to) {
             Check.that(to <= logStart, "only deleted offsets are covered without an order", to, logStart);
-            repaired.append(BatchBuilder.empty(end, to, Math.max(0, repaired.lastEpoch())), 0);
+            ByteBuffer fillers = BatchBuilder.fillers(end, to, Math.max(0, repaired.lastEpoch()));
+            for (int at = 0; at < fillers.limit(); at += BatchHeader.SIZE) {
+                repaired.append(fillers, at);
+            }
             cleanedTo = Math.max(cleanedTo, to);
             end = to;
         }
