@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
         description = "Backs up the cluster to a directory or a bucket, and restores it.",
         subcommands = {
             BackupCreate.class,
+            BackupRestore.class,
             BackupList.class,
             BackupVerify.class,
             BackupPrune.class,

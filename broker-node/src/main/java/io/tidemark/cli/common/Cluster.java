@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -56,6 +57,9 @@ public final class Cluster implements AutoCloseable {
     private final Terminal terminal;
     /** The live brokers at the time of connecting; never refreshed. */
     private final KafkaFuture<Collection<Node>> brokers;
+
+    /** True if the command has a progress line of its own. */
+    private boolean ownProgress;
 
     private Cluster(Map<String, String> settings, Duration timeout, Terminal terminal) {
         this.settings = settings;
@@ -146,9 +150,15 @@ public final class Cluster implements AutoCloseable {
         return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
+    /** Shows the progress of long work. From now on, a wait for the cluster does not write over that line. */
+    public Progress progress(Supplier<String> state) {
+        ownProgress = true;
+        return Progress.ofLongWork(terminal, state);
+    }
+
     public <T> T await(KafkaFuture<T> answer) {
         try (Progress progress =
-                answer.isDone() ? null : new Progress(terminal, true, () -> "waiting for the cluster")) {
+                answer.isDone() ? null : new Progress(terminal, !ownProgress, () -> "waiting for the cluster")) {
             return answer.get();
         } catch (ExecutionException e) {
             throw e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e.getCause());

@@ -97,6 +97,12 @@ public record OwnCalls(Cluster cluster) {
                         new Failure("this cluster cannot restore a backup: it runs Kafka, or a Tidemark before 0.4")));
     }
 
+    /** Call {@link #restoreTargets} first, which tells whether the cluster can answer this. */
+    public OwnResource.Standing standing() throws IOException {
+        return read(OwnResource.BACKUP + "?standing=true", OwnResource.Standing.class)
+                .orElseThrow();
+    }
+
     public void set(String key, Object value) {
         cluster.await(new OwnAdmin(cluster.admin).setForCluster(key, value));
     }

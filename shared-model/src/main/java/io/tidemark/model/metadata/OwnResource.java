@@ -120,6 +120,16 @@ public final class OwnResource {
      */
     public record PartitionPace(String topic, int partition, Pace pace, String transactionalId, long stableOffset) {}
 
+    /**
+     * Tells a client how new ACLs would affect it. {@link #BACKUP} describes as this with the parameter {@code standing}.
+     *
+     * @param principal such as "User:alice"; empty if the broker has no authorizer
+     * @param openWithoutAcls true if everyone may use a resource until it gets its first ACL
+     */
+    public record Standing(String principal, boolean superUser, boolean openWithoutAcls) {
+        public static final Standing NO_AUTHORIZER = new Standing("", true, true);
+    }
+
     private OwnResource() {}
 
     /** Returns the key of a piece of an order's value. A value that is too long for a string of the protocol has several. */

@@ -60,8 +60,9 @@ public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs) imple
     }
 
     @Override
-    public CompletionStage<List<BackupOrder.Target>> describe(Rights rights, Map<String, String> parameters) {
-        return CompletableFuture.completedFuture(targets(images.get()));
+    public CompletionStage<?> describe(Rights rights, Map<String, String> parameters) {
+        return CompletableFuture.completedFuture(
+                parameters.containsKey("standing") ? rights.standing() : targets(images.get()));
     }
 
     /** Returns the topics of all unfinished restores. */

@@ -1,11 +1,14 @@
 package io.tidemark.broker.security.access;
 
 import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.config.SecurityConfig;
 import io.tidemark.model.metadata.Acl;
+import io.tidemark.model.metadata.OwnResource.Standing;
 import io.tidemark.node.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +54,7 @@ public final class Authorization implements AutoCloseable {
             false);
 
     private final Authorizer authorizer;
+    private final SecurityConfig security;
     private final Metrics metrics = new Metrics();
     private final Plugin<Authorizer> plugin;
 
@@ -71,6 +75,7 @@ public final class Authorization implements AutoCloseable {
     /** @param authorizer a new instance; this object configures, starts and closes it */
     public Authorization(Authorizer authorizer, Map<String, String> config, AuthorizerServerInfo server) {
         this.authorizer = authorizer;
+        this.security = new SecurityConfig(config, Optional.empty());
         authorizer.configure(config);
         this.plugin = Plugin.wrapInstance(authorizer, metrics, KEY);
         this.feed = authorizer instanceof ClusterMetadataAuthorizer fed ? new AclFeed(fed) : null;
@@ -124,6 +129,10 @@ public final class Authorization implements AutoCloseable {
      */
     public Rights rightsOf(AuthorizableRequestContext request, boolean peerBroker, Decisions decisions) {
         return new RequestRights(this, request, peerBroker, decisions);
+    }
+
+    Standing standingOf(String principal) {
+        return new Standing(principal, security.superUsers().contains(principal), security.allowsEveryone());
     }
 
     long version() {

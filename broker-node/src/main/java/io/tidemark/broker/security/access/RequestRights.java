@@ -1,5 +1,6 @@
 package io.tidemark.broker.security.access;
 
+import io.tidemark.model.metadata.OwnResource.Standing;
 import io.tidemark.model.metadata.TopicState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -105,5 +106,10 @@ final class RequestRights implements Rights {
     @Override
     public boolean limited() {
         return true;
+    }
+
+    @Override
+    public Standing standing() {
+        return authorization.standingOf(request.principal().toString());
     }
 }

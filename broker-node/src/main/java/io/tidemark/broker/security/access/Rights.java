@@ -2,6 +2,7 @@ package io.tidemark.broker.security.access;
 
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.OwnResource.Standing;
 import io.tidemark.model.metadata.TopicState;
 import java.util.EnumSet;
 import java.util.Set;
@@ -50,6 +51,11 @@ public interface Rights {
 
     /** False if this broker has no authorizer, so that every answer is true. */
     boolean limited();
+
+    /** Returns who the client is for the authorizer. */
+    default Standing standing() {
+        return Standing.NO_AUTHORIZER;
+    }
 
     /** True if the client may describe all topics, groups and transactional ids, and so read texts that name any. */
     default boolean seesEverything(ClusterImage image) {

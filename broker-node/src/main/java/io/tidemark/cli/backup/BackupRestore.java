@@ -1,0 +1,394 @@
+package io.tidemark.cli.backup;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import com.google.common.hash.Hashing;
+import io.tidemark.backup.client.Meter;
+import io.tidemark.backup.client.NetworkBrokers;
+import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.format.Backups;
+import io.tidemark.backup.format.Catalog;
+import io.tidemark.backup.format.Contents;
+import io.tidemark.backup.format.Summary;
+import io.tidemark.backup.restore.Destination;
+import io.tidemark.backup.restore.Restore;
+import io.tidemark.backup.restore.RestoredTopic;
+import io.tidemark.backup.restore.Source;
+import io.tidemark.cli.common.ClientCommand;
+import io.tidemark.cli.common.Cluster;
+import io.tidemark.cli.common.Confirmation;
+import io.tidemark.cli.common.Failure;
+import io.tidemark.cli.common.Progress;
+import io.tidemark.cli.common.Table;
+import io.tidemark.cli.common.Text;
+import io.tidemark.model.Quantities;
+import io.tidemark.model.metadata.BackupOrder;
+import io.tidemark.model.metadata.BackupOrder.Target;
+import io.tidemark.node.MonoClock;
+import io.tidemark.node.Threads;
+import io.tidemark.store.Store;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TopicExistsException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Runs {@code tidemark backup restore}: checks everything first (W10), and then adds settings, topics, access and
+ * offsets. Each step can be repeated. The key of the restore lets the same command find its unfinished work.
+ */
+@Command(
+        name = "restore",
+        description =
+                "Restores a backup into a running cluster, with the same offsets. Repeat the command to continue after a failure.",
+        footer = {
+            "%nThe restore outlasts failures of brokers for four times --timeout.",
+            "%nExample: tidemark backup restore /mnt/backup --topic orders --at 10:42 --as orders-old"
+        })
+final class BackupRestore extends ClientCommand {
+    private static final int PATIENCE_IN_TIMEOUTS = 4;
+    private static final int ROW_BYTES = 1 << 20;
+    private static final int NAMES_SHOWN = 10;
+
+    @Parameters(index = "0", paramLabel = "LOCATION", description = StoreCommand.LOCATION)
+    private String location;
+
+    @Mixin
+    private RestorePoint point;
+
+    @Option(
+            names = {"-t", "--topic"},
+            paramLabel = "TOPIC",
+            split = ",",
+            description = "only these topics and their offsets; no users, ACLs, quotas or cluster settings")
+    private Set<String> chosen = new TreeSet<>();
+
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "another name for the one topic; groups get no offsets in it")
+    private String as;
+
+    @Option(
+            names = "--replace",
+            description = "deletes the topics that have the names, once their replacements are whole")
+    private boolean replace;
+
+    @Option(
+            names = {"-r", "--replication-factor"},
+            paramLabel = "N",
+            description = "for all topics; else as in the backup")
+    private Integer replicationFactor;
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "a setting for all restored topics")
+    private Map<String, String> configs = new TreeMap<>();
+
+    @Option(names = "--no-acls", description = "leaves the ACLs out")
+    private boolean noAcls;
+
+    @Option(names = "--start-over", description = "first erases what unfinished restores of these topics have copied")
+    private boolean startOver;
+
+    @Option(names = "--dry-run", description = "only checks, and shows what it would restore")
+    private boolean dryRun;
+
+    @Mixin
+    private Confirmation confirmation;
+
+    private final Meter meter = new Meter(BackupRestore::nowMs);
+    private final Set<String> warnings = new LinkedHashSet<>();
+    /** The users, quotas and settings that keep another value than the backup's. */
+    private final Set<String> differing = new TreeSet<>();
+
+    private Cluster cluster;
+    private RestoreCalls calls;
+    private Destination destination;
+
+    /** @param replaced the names of the topics that the restore deletes */
+    private record Plan(
+            RestorePoint.Choice choice,
+            Restore restore,
+            RestoredSettings settings,
+            RestoredAccess access,
+            RestoredGroups groups,
+            Set<String> replaced) {}
+
+    @Override
+    protected void checkUsage() {
+        point.checkUsage();
+        if (as != null && chosen.size() != 1) {
+            throw Failure.ofUsage("--as needs exactly one --topic");
+        } else if (replicationFactor != null && replicationFactor < 1) {
+            throw Failure.ofUsage("--replication-factor needs 1 or more");
+        } else if (startOver && dryRun) {
+            throw Failure.ofUsage("--start-over erases, and --dry-run changes nothing; give one of them");
+        }
+    }
+
+    @Override
+    protected void run(Cluster connected) throws IOException {
+        long beganMs = nowMs();
+        cluster = connected;
+        ExecutorService readers = Executors.newFixedThreadPool(Destination.READERS, Threads.daemon("restore-reader"));
+        try (Store store = Store.open(location);
+                NetworkBrokers brokers = new NetworkBrokers(cluster.admin, cluster.settings(Map.of()))) {
+            calls = new RestoreCalls(cluster, brokers);
+            destination = new Destination(
+                    calls,
+                    brokers,
+                    readers,
+                    BackupRestore::nowMs,
+                    PATIENCE_IN_TIMEOUTS * cluster.timeout.toMillis(),
+                    ROW_BYTES);
+            Plan plan;
+            try (Progress progress = cluster.progress(() -> "checking the backup and the cluster")) {
+                plan = plan(new Backups(store), progress);
+            }
+            warnings.forEach(line -> terminal.note("warning: " + line));
+            int shown = warnings.size();
+            if (!dryRun) {
+                if (!plan.replaced.isEmpty()) {
+                    confirmation.require(
+                            terminal,
+                            List.of("this replaces " + some(plan.replaced)
+                                    + "; 'tidemark topic deleted' then shows how long that can be undone"));
+                }
+                carryOut(plan);
+            }
+            warnings.stream().skip(shown).forEach(line -> terminal.note("warning: " + line));
+            report(plan, nowMs() - beganMs);
+        } finally {
+            readers.shutdownNow();
+        }
+    }
+
+    private Plan plan(Backups backups, Progress progress) throws IOException {
+        List<Summary> all = backups.list(damage -> progress.note("warning: " + damage));
+        List<Target> unfinished = calls.targets();
+        String key = key(backups, all, unfinished);
+        RestorePoint.Choice choice = choiceIn(key, all);
+        List<Target> begun =
+                unfinished.stream().filter(target -> target.key().equals(key)).toList();
+        progress.note("backup " + choice.backup().id() + " of " + BackupList.time(choice.backup())
+                + (begun.isEmpty() ? "" : "; its unfinished restore continues"));
+        Catalog catalog = backups.load(choice.backup().id());
+        Map<String, Source> sources = sources(backups, choice, catalog);
+        Contents contents = chosen.isEmpty() ? catalog.contents() : Contents.EMPTY;
+
+        Set<String> existing = cluster.topicNames(false);
+        Set<String> replaced = new TreeSet<>(Sets.intersection(existing, sources.keySet()));
+        begun.stream().filter(Target::named).map(Target::name).forEach(replaced::remove);
+        if (!replaced.isEmpty() && !replace) {
+            throw new Failure("the cluster has " + some(replaced)
+                    + " already; add --replace, or restore under another name with --topic and --as");
+        }
+        RestoredSettings settings = new RestoredSettings(cluster);
+        settings.check(
+                contents.settings(), !replaced.isEmpty() || !sources.keySet().containsAll(existing), differing::add);
+        List<RestoredTopic> topics = new ArrayList<>();
+        sources.forEach((name, source) -> topics.add(new RestoredTopic(
+                source,
+                source.copy(
+                        name,
+                        Objects.requireNonNullElse(
+                                replicationFactor, source.topic().replicationFactor()),
+                        settings.ofTopic(
+                                catalog.contents().topicDefaults(),
+                                source.topic().settings(),
+                                configs)),
+                name.equals(source.topic().name()) ? source.topic().offsets() : List.of())));
+        RestoredAccess access = new RestoredAccess(cluster, contents, !noAcls, differing::add);
+        access.check();
+        // The room of a topic that is begun was checked then, and is partly used now.
+        Set<String> checked = unfinished.stream().map(Target::name).collect(Collectors.toSet());
+        destination.retry(() -> calls.checkRoom(topics.stream()
+                .filter(topic -> !checked.contains(topic.copy.name()))
+                .toList()));
+        RestoredGroups groups = new RestoredGroups(cluster, destination, topics, warnings::add);
+        if (begun.stream().noneMatch(Target::named)) {
+            groups.check();
+        }
+        makeWay(unfinished.stream()
+                .filter(target -> !target.key().equals(key) && sources.containsKey(target.name()))
+                .toList());
+        Restore restore = new Restore(backups, destination, key, topics, replace, meter);
+        restore.check();
+        return new Plan(choice, restore, settings, access, groups, replaced);
+    }
+
+    /**
+     * Returns the key of this command's unfinished restore, or a new key. It has three words: a hash of the options that
+     * shape the topics, a random one, and the chosen backup.
+     */
+    private String key(Backups backups, List<Summary> all, List<Target> unfinished) throws IOException {
+        String options = Arrays.asList(
+                        all.get(0).historyId(),
+                        point.typed(),
+                        new TreeSet<>(chosen),
+                        as,
+                        replicationFactor,
+                        new TreeMap<>(configs))
+                .toString();
+        String hash = Hashing.farmHashFingerprint64().hashString(options, StandardCharsets.UTF_8) + " ";
+        Optional<String> begun = unfinished.stream()
+                .map(Target::key)
+                .filter(key -> !startOver && key.startsWith(hash))
+                .findFirst();
+        return begun.isPresent()
+                ? begun.get()
+                : hash + Uuid.randomUuid() + " " + point.choose(backups, all).text();
+    }
+
+    private RestorePoint.Choice choiceIn(String key, List<Summary> all) {
+        try {
+            return RestorePoint.Choice.parse(key.substring(key.lastIndexOf(' ') + 1), all);
+        } catch (BackupException e) {
+            throw new Failure(
+                    "an unfinished restore needs a backup that " + location + " no longer has; add --start-over");
+        }
+    }
+
+    /** Returns the topics by the names that they get. */
+    private Map<String, Source> sources(Backups backups, RestorePoint.Choice choice, Catalog catalog)
+            throws IOException {
+        Map<String, Source> sources = new TreeMap<>();
+        choice.sources(backups, catalog, name -> chosen.isEmpty() || chosen.contains(name), warnings::add)
+                .forEach(source -> sources.put(source.topic().name(), source));
+        if (!sources.keySet().containsAll(chosen)) {
+            throw new Failure("this backup lacks " + some(Sets.difference(chosen, sources.keySet())) + ", and has "
+                    + some(Lists.transform(catalog.contents().topics(), Contents.Topic::name))
+                    + "; --at chooses an earlier backup");
+        }
+        return as == null ? sources : Map.of(as, Iterables.getOnlyElement(sources.values()));
+    }
+
+    /** @param others the topics of other restores that want the same names */
+    private void makeWay(List<Target> others) throws IOException {
+        for (Target other : others) {
+            if (startOver) {
+                destination.retry(() -> calls.abandon(other));
+            } else if (!other.named()) {
+                throw new Failure("a restore of the topic " + other.name()
+                        + " with other options has not finished; repeat that command, or add --start-over");
+            }
+        }
+    }
+
+    private void carryOut(Plan plan) {
+        String state = "No client sees the unfinished topics. The same command continues";
+        try (Progress progress = cluster.progress(meter::text)) {
+            destination.retry(plan.settings::add);
+            plan.restore.fill();
+            meter.begin("adding users, ACLs and quotas", 0);
+            destination.retry(plan.access::add);
+            plan.restore.name();
+            state = "The topics are restored. Repeat the command to complete the offsets";
+            meter.begin("checking the offsets of groups", 0);
+            destination.retry(() -> calls.checkVisible(plan.restore.topics()));
+            plan.groups.complete();
+            plan.restore.finish();
+        } catch (TopicExistsException e) {
+            throw new Failure(Failure.describe(e) + ". " + state + " with --replace");
+        } catch (IOException e) {
+            throw new Failure(e.getMessage() + ". " + state);
+        } catch (KafkaException | Failure e) {
+            throw new Failure(Failure.describe(e) + ". " + state);
+        }
+    }
+
+    private void report(Plan plan, long tookMs) {
+        List<RestoredTopic> topics = plan.restore.topics();
+        long restEndsMs = System.currentTimeMillis() + BackupOrder.REST_MS;
+        List<String> expiring = topics.stream()
+                .filter(topic -> topic.exceedsRetention(restEndsMs))
+                .map(topic -> topic.copy.name())
+                .toList();
+        Table table = new Table("topic", "partitions", "replicationFactor", "bytes");
+        topics.forEach(topic -> table.row(
+                topic.copy.name(), topic.copy.partitions(), topic.copy.replicationFactor(), topic.source.bytes()));
+        long bytes = topics.stream().mapToLong(topic -> topic.source.bytes()).sum();
+        long users = plan.access.contents().users().stream()
+                .map(Contents.User::name)
+                .distinct()
+                .count();
+        int acls = plan.access.acls().size();
+        int quotas = plan.access.contents().quotas().size();
+
+        List<String> lines = new ArrayList<>(table.lines());
+        lines.add((dryRun ? "would restore " : "restored ") + Text.count(topics.size(), "topic") + " with "
+                + Quantities.bytes(bytes) + ", the offsets of " + Text.count(plan.groups.count(), "group") + ", "
+                + Text.count(users, "user") + ", " + Text.count(acls, "ACL") + " and " + Text.count(quotas, "quota"));
+        lines.addAll(differing);
+        if (!expiring.isEmpty()) {
+            lines.add("retention rests for 24 hours, and then deletes records of " + String.join(", ", expiring)
+                    + "; 'tidemark topic config' changes the retention");
+        }
+        print(
+                Table.object(
+                        "backup",
+                        plan.choice.backup().id(),
+                        "timeMs",
+                        plan.choice.timeMs(),
+                        "dryRun",
+                        dryRun,
+                        "topics",
+                        table.rows(),
+                        "bytes",
+                        bytes,
+                        "groups",
+                        plan.groups.count(),
+                        "users",
+                        users,
+                        "acls",
+                        acls,
+                        "quotas",
+                        quotas,
+                        "replaced",
+                        List.copyOf(plan.replaced),
+                        "differing",
+                        List.copyOf(differing),
+                        "expiring",
+                        expiring,
+                        "warnings",
+                        List.copyOf(warnings),
+                        "tookMs",
+                        tookMs),
+                lines);
+    }
+
+    /** Names the first few topics. */
+    private static String some(Collection<String> topics) {
+        if (topics.isEmpty()) {
+            return "no topic";
+        }
+        return (topics.size() == 1 ? "the topic " : "the topics ")
+                + String.join(", ", Iterables.limit(topics, NAMES_SHOWN))
+                + (topics.size() > NAMES_SHOWN ? " and " + (topics.size() - NAMES_SHOWN) + " more" : "");
+    }
+
+    private static long nowMs() {
+        return MonoClock.SYSTEM.now().ms();
+    }
+}

@@ -1,0 +1,119 @@
+package io.tidemark.cli.backup;
+
+import io.tidemark.backup.format.Contents;
+import io.tidemark.cli.common.Cluster;
+import io.tidemark.model.metadata.BrokerDefaults;
+import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.ThrottledReplicas;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Compares the settings of a backup with those of the cluster (W10). It adds the dynamic settings that the cluster
+ * lacks, and gives each topic its former values where the defaults differ here.
+ */
+final class RestoredSettings {
+    private static final Set<ConfigEntry.ConfigSource> DEFAULTS =
+            EnumSet.of(ConfigEntry.ConfigSource.DEFAULT_CONFIG, ConfigEntry.ConfigSource.STATIC_BROKER_CONFIG);
+
+    private final Cluster cluster;
+    private final Map<ConfigResource, Collection<AlterConfigOp>> missing = new HashMap<>();
+    /** The cluster's default of each topic setting, once {@link #add} has run. */
+    private final Map<String, String> topicDefaults = new HashMap<>();
+
+    RestoredSettings(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Changes nothing, and fails if the cluster would refuse a setting.
+     *
+     * @param otherTopics true if the cluster has topics that are not restored. A new default could delete their records.
+     * @param differing receives a line for each setting that is not added
+     */
+    void check(List<Contents.Settings> all, boolean otherTopics, Consumer<String> differing) {
+        NewTopic probe = new NewTopic("restore-" + UUID.randomUUID(), 1, (short) 1);
+        cluster.await(cluster.admin
+                        .createTopics(List.of(probe), new CreateTopicsOptions().validateOnly(true))
+                        .config(probe.name()))
+                .entries()
+                .forEach(entry -> topicDefaults.put(entry.name(), entry.value()));
+        for (Contents.Settings settings : all) {
+            ConfigResource resource = new ConfigResource(ConfigResource.Type.valueOf(settings.type()), settings.name());
+            if (resource.type() == ConfigResource.Type.BROKER && !resource.isDefault()) {
+                differing.accept("the settings of the single broker " + settings.name() + " are not restored: "
+                        + settings.values().keySet());
+            } else {
+                compare(resource, settings.values(), otherTopics, differing);
+            }
+        }
+        alter(true);
+    }
+
+    private void compare(
+            ConfigResource resource, Map<String, String> values, boolean otherTopics, Consumer<String> differing) {
+        Config present = cluster.await(cluster.config(resource.type(), resource.name()));
+        boolean ofCluster = resource.type() == ConfigResource.Type.BROKER;
+        values.forEach((key, value) -> {
+            ConfigEntry entry = present.get(key);
+            boolean isSet = entry != null && !DEFAULTS.contains(entry.source());
+            String topicKey = ofCluster ? BrokerDefaults.topicKey(key) : null;
+            if (isSet || (topicKey != null && otherTopics)) {
+                String kept = isSet ? entry.value() : topicDefaults.get(topicKey);
+                if (kept != null && !kept.equals(value)) {
+                    differing.accept(key + " of " + (ofCluster ? "the cluster" : resource.name()) + " stays " + kept
+                            + "; the backup has " + value);
+                }
+                return;
+            }
+            missing.computeIfAbsent(resource, any -> new ArrayList<>())
+                    .add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET));
+            if (topicKey != null) {
+                topicDefaults.put(topicKey, value);
+            }
+        });
+    }
+
+    void add() {
+        alter(false);
+    }
+
+    private void alter(boolean validateOnly) {
+        missing.forEach((resource, changes) -> cluster.await(cluster.admin
+                .incrementalAlterConfigs(
+                        Map.of(resource, changes), new AlterConfigsOptions().validateOnly(validateOnly))
+                .all()));
+    }
+
+    /** Returns the settings with which a topic is created. Those that the user has {@code chosen} take precedence. */
+    Map<String, String> ofTopic(
+            Map<String, String> formerDefaults, Map<String, String> own, Map<String, String> chosen) {
+        Map<String, String> settings = new TreeMap<>(own);
+        // These name the brokers of a move that was running.
+        settings.remove(ThrottledReplicas.LEADER_KEY);
+        settings.remove(ThrottledReplicas.FOLLOWER_KEY);
+        settings.putAll(chosen);
+        formerDefaults.forEach((key, value) -> {
+            boolean pinned = Protection.isIn(settings) && Protection.PINNED.contains(key);
+            if (pinned || !value.equals(topicDefaults.getOrDefault(key, value))) {
+                settings.putIfAbsent(key, value);
+            }
+        });
+        return settings;
+    }
+}
