@@ -98,6 +98,18 @@ final class DrivenCoordinator {
         return tokens++;
     }
 
+    /** Asks for the hold of a cut, and returns the token. */
+    long hold(long cut) {
+        turn(new CoordinatorEvent.HoldCommits(tokens, cut));
+        return tokens++;
+    }
+
+    /** Returns true if the cut has had its hold until now. */
+    boolean release(long cut) {
+        turn(new CoordinatorEvent.ReleaseCommits(tokens, cut));
+        return answer(tokens++).error() == NONE;
+    }
+
     /** Passes requests in one turn. */
     void sendTogether(Request... requests) {
         for (Request request : requests) {
