@@ -161,6 +161,23 @@ groups:
             {{ $labels.consumergroup }} has not read.
           description: "Raise the topic's retention.ms until the group has caught up."
 
+      # Needs backups with --every. If a scheduler starts them, compare the age with your own limit.
+      - alert: TidemarkBackupOverdue
+        expr: max by (job) (tidemark_controller_backup_ageseconds and tidemark_controller_backup_overdue > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old."
+          description: "Check that tidemark backup create runs, and read its output."
+
+      - alert: TidemarkBackupIncomplete
+        expr: max by (job) (tidemark_controller_backup_incomplete) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup of {{ $labels.job }} is incomplete."
+          description: "Mend the cause that tidemark backup create printed, and back up again."
+
       - alert: TidemarkMetadataError
         expr: max by (job) (kafka_controller_kafkacontroller_metadataerrorcount) > 0
         labels: {severity: warning}

@@ -372,6 +372,18 @@ class ConsoleAccessTest {
     }
 
     @Test
+    void lastBackupIsShownOnlyToAUserWhoMayDescribeTheCluster() throws Exception {
+        cluster.noteBackup(1_000, 300_000);
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(
+                                USERS.get("admin").call("GET", "cluster", "").text())
+                        .contains("\"lastBackup\":{\"timeMs\":1000,", "a backup is overdue"));
+        assertThat(cluster.addUser("visitor").call("GET", "cluster", "").text())
+                .contains("\"operator\":false")
+                .doesNotContain("timeMs", "overdue");
+    }
+
+    @Test
     void refusalToRetireNamesATopicOnlyToAUserWhoMayDescribeIt() throws Exception {
         ConsoleClient operator =
                 cluster.addUser("operator", allow("operator", AclOperation.ALTER, CLUSTER, "kafka-cluster"));

@@ -3,8 +3,12 @@ package io.tidemark.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
+import io.tidemark.model.metadata.BackupOrder;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.node.OwnAdmin;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.TestIssuer;
@@ -137,6 +141,13 @@ public final class ConsoleCluster implements AutoCloseable {
         admin.alterConsumerGroupOffsets(
                         group, Map.of(new TopicPartition(topic, partition), new OffsetAndMetadata(offset)))
                 .all()
+                .get();
+    }
+
+    void noteBackup(long timeMs, long intervalMs) throws Exception {
+        BackupOrder note = new BackupOrder.Note(timeMs, intervalMs, true);
+        new OwnAdmin(admin)
+                .order(OwnResource.BACKUP, note.verb(), new ObjectMapper().writeValueAsString(note))
                 .get();
     }
 

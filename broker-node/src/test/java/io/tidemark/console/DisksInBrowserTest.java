@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console's pages about a failed disk fit a phone. Leaves pictures in target/console. */
+/** The console's pages about a failed disk and an overdue backup fit a phone. Leaves pictures in target/console. */
 @Tag("machine")
 class DisksInBrowserTest {
     @Test
@@ -27,6 +27,8 @@ class DisksInBrowserTest {
             Files.move(Path.of(path), root.resolve("away"));
             cluster.brokers.awaitIsr("orders", 0, 2);
             browser.look(390, "light");
+            cluster.noteBackup(System.currentTimeMillis() - 3_600_000, 300_000);
+            browser.open("overview").shows("Last backup", "a backup is overdue");
             for (List<String> page : List.of(
                     List.of("overview", "1 disk offline"),
                     List.of("brokers/1", "Disks"),

@@ -10,7 +10,9 @@ import io.tidemark.console.cluster.Survey;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.quorum.status.BackupStatus;
 import io.tidemark.quorum.status.Diagnosis;
 import io.tidemark.quorum.status.Diagnosis.Line;
 import java.util.ArrayList;
@@ -27,7 +29,10 @@ import java.util.stream.Stream;
 record ClusterApi(Sources sources) {
     private static final int MOST_LINES = 50;
 
-    /** @param operator true if the user may describe the cluster, and so see brokers and the history */
+    /**
+     * @param operator true if the user may describe the cluster, and so see brokers and the history
+     * @param lastBackup null before the first backup, and for other users
+     */
     record Overview(
             boolean operator,
             List<Line> problems,
@@ -38,7 +43,8 @@ record ClusterApi(Sources sources) {
             TrafficMeter.Traffic traffic,
             int groups,
             boolean allGroupsKnown,
-            GroupApi.Row furthestBehind) {}
+            GroupApi.Row furthestBehind,
+            LastBackup lastBackup) {}
 
     /** @param doubt why all pages may be out of date; null while a controller is active */
     record Status(String doubt) {}
@@ -56,6 +62,8 @@ record ClusterApi(Sources sources) {
         problems.addAll(diagnosis.ofPartitions());
         if (user.seesCluster()) {
             problems.addAll(diagnosis.ofBrokers());
+            BackupStatus backups = new BackupStatus(user.image(), System.currentTimeMillis());
+            backups.warnings().forEach(text -> warnings.add(Line.of(text, false, null)));
             reports.silent().forEach((broker, why) -> problems.add(Line.of(why, false, broker)));
             Supplier<Boolean> mayRead = Suppliers.memoize(user::seesEverything);
             // The report of a broker has the same, with the cause.
@@ -81,7 +89,8 @@ record ClusterApi(Sources sources) {
                 Sources.traffic(reports.answers().values(), user::topic),
                 groups.size(),
                 GroupApi.whyMissing(user, lag).isEmpty(),
-                Iterables.getFirst(groups, null));
+                Iterables.getFirst(groups, null),
+                user.seesCluster() ? user.image().backups().last() : null);
     }
 
     Status status(User user, Request request) {

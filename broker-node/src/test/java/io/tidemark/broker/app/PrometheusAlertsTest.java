@@ -7,10 +7,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.tidemark.broker.TestSoftware;
+import io.tidemark.model.metadata.BackupOrder;
+import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.HealthServer;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.app.ControllerPort;
 import io.tidemark.quorum.ratis.GhostClock;
+import io.tidemark.quorum.ratis.HarnessClient;
 import io.tidemark.quorum.ratis.QuorumHarness;
 import io.tidemark.quorum.ratis.QuorumServer;
 import java.io.IOException;
@@ -155,6 +158,7 @@ class PrometheusAlertsTest {
         aGroupFallsBehind();
         aFollowerIsSlow();
         everyPanelOfTheDashboardHasData();
+        backupsFail();
         aDiskFails();
         aReplicaFails();
         aBrokerIsBusy();
@@ -251,6 +255,14 @@ class PrometheusAlertsTest {
                         .anyMatch(labels -> !labels.isEmpty());
             }
         }
+    }
+
+    private void backupsFail() throws IOException {
+        try (HarnessClient client = new HarnessClient(cluster.quorum())) {
+            client.submit(new QuorumCommand.NoteBackup(
+                    new BackupOrder.Note(System.currentTimeMillis() - 3_600_000, 300_000, false), "test"));
+        }
+        expect("TidemarkBackupOverdue", "TidemarkBackupIncomplete");
     }
 
     private void aDiskFails() throws IOException {

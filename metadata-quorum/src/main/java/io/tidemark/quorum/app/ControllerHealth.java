@@ -2,6 +2,7 @@ package io.tidemark.quorum.app;
 
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.TopicState;
@@ -152,6 +153,7 @@ final class ControllerHealth {
         raft.collect(status, sink);
         if (acts) {
             members(sink);
+            backup(image.backups().last(), sink);
         }
     }
 
@@ -171,6 +173,16 @@ final class ControllerHealth {
         sink.gauge(name("FencedBrokerCount"), fenced);
         sink.gauge(name("ActiveBrokerCount"), active);
         sink.gauge(name("ControlledShutdownBrokerCount"), stopping);
+    }
+
+    /** Adds nothing before the first backup, so that a cluster without backups raises no alert. */
+    private static void backup(LastBackup last, MetricSink sink) {
+        if (last != null) {
+            long now = System.currentTimeMillis();
+            sink.gauge(MetricName.of("tidemark.controller", "Backup", "AgeSeconds"), last.ageMs(now) / 1_000.0);
+            sink.gauge(MetricName.of("tidemark.controller", "Backup", "Overdue"), last.isOverdue(now) ? 1 : 0);
+            sink.gauge(MetricName.of("tidemark.controller", "Backup", "Incomplete"), last.complete() ? 0 : 1);
+        }
     }
 
     private static void topics(ClusterImage image, MetricSink sink) {

@@ -256,6 +256,10 @@ public record ClusterStatus(
                 .count();
     }
 
+    BackupStatus backups() {
+        return new BackupStatus(image == null ? ClusterImage.EMPTY : image, System.currentTimeMillis());
+    }
+
     List<Move> moves() {
         return image == null ? List.of() : Move.of(image, partitions, facts);
     }
@@ -335,6 +339,7 @@ public record ClusterStatus(
         if (image != null) {
             warnings.addAll(IdleSettings.warnings(image, any -> true));
         }
+        warnings.addAll(backups().warnings());
         nodes.forEach(node -> node.warnings().forEach(warning -> warnings.add("node " + node.id() + ": " + warning)));
         return warnings;
     }

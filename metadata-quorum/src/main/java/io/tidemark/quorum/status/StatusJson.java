@@ -50,6 +50,7 @@ final class StatusJson {
         root.put("leaderSilent", partitions(counts.leaderSilent()));
         root.put("warnings", status.warnings());
         root.put("nodes", status.nodes().stream().map(StatusJson::of).toList());
+        status.backups().json().ifPresent(last -> root.put("lastBackup", last));
         return Json.of(root);
     }
 

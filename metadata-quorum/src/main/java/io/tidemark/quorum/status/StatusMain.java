@@ -291,6 +291,7 @@ public final class StatusMain implements Callable<Integer> {
     private void print(ClusterStatus status, List<String> problems) throws InterruptedException {
         problems.forEach(out::println);
         status.warnings().forEach(warning -> out.println("warning: " + warning));
+        status.backups().lines().forEach(out::println);
         if (status.image() == null) {
             if (nodes != null) {
                 out.println(BrokerTotals.line(nodes(), voters(), (int) StatusProbe.TIMEOUT_MS));

@@ -74,6 +74,7 @@ final class StatusText {
             printSome(moves.stream().map(Move::words).toList());
         }
         printDiskMoves(status);
+        status.backups().lines().forEach(out::println);
     }
 
     private void printDiskMoves(ClusterStatus status) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.config.HealthConfig;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -88,6 +89,8 @@ class StatusMainTest {
             assertThat(oneOfThree.output())
                     .contains("is safe to stop", "is the active controller: another one takes over");
 
+            backupAndRestore(quorum, client);
+
             listener.close();
             Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> {
                 client.heartbeat(new Heartbeat(1, epoch, epoch, false, false));
@@ -169,6 +172,18 @@ class StatusMainTest {
         System.arraycopy(options, 0, arguments, 4, options.length);
         int exit = StatusMain.run(new PrintStream(bytes, true, StandardCharsets.UTF_8), arguments);
         return new Run(exit, bytes.toString(StandardCharsets.UTF_8));
+    }
+
+    private static void backupAndRestore(QuorumHarness quorum, HarnessClient client) throws Exception {
+        client.submit(new QuorumCommand.NoteBackup(
+                new BackupOrder.Note(System.currentTimeMillis() - 7_200_000, 300_000, true), "me"));
+        BackupOrder.NewCopy topic = new BackupOrder.NewCopy("old", 1, 1, Map.of(), 0, 0);
+        client.submit(new QuorumCommand.BeginRestore(new BackupOrder.Begin("key", List.of(topic), false, false), "me"));
+        Run health = run(quorum, "--health");
+        assertThat(health.exit()).as(health.output()).isZero();
+        assertThat(health.output())
+                .containsSubsequence(
+                        "warning: a backup is overdue", "last backup: 2 h", "the restore of old began", "healthy: ");
     }
 
     private static long register(QuorumHarness quorum, HarnessClient client, int port) throws Exception {

@@ -9,4 +9,16 @@ package io.tidemark.model.metadata;
  * @param complete true if the last backup is atomic, and has the present state of every partition
  * @param lastCompleteMs the moment of the last complete backup; 0 if there was none
  */
-public record LastBackup(long timeMs, long intervalMs, boolean complete, long lastCompleteMs) {}
+public record LastBackup(long timeMs, long intervalMs, boolean complete, long lastCompleteMs) {
+    /** Allows for a restart of the tool, and for clocks that differ. */
+    private static final long GRACE_MS = 60_000;
+
+    public long ageMs(long nowMs) {
+        return Math.max(0, nowMs - timeMs);
+    }
+
+    /** True if the next backup is late. It gets a second interval for its copying. */
+    public boolean isOverdue(long nowMs) {
+        return intervalMs > 0 && (ageMs(nowMs) - GRACE_MS) / 2 >= intervalMs;
+    }
+}

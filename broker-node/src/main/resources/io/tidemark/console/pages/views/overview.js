@@ -5,7 +5,7 @@ import { h } from "../parts/dom.js";
 import { Card, Command, Figures, Notice, Title, loaded } from "../parts/frame.js";
 import { Problems } from "../parts/health.js";
 import { link } from "../parts/route.js";
-import { UNKNOWN, count, number, rate } from "../parts/words.js";
+import { UNKNOWN, ago, count, number, rate, time } from "../parts/words.js";
 import { BrokerCard } from "./brokers.js";
 import { GroupTable, groupLink, lagTime } from "./groups.js";
 import { SlowNotice } from "./latency.js";
@@ -21,6 +21,10 @@ function oldestUnread(group, complete) {
     return ["none", group ? "no group is behind" : "no groups yet"];
   }
   return [lagTime(group), groupLink(group)];
+}
+
+function backupFigures(last) {
+  return last ? [["Last backup", ago(last.timeMs), last.complete ? `at ${time(last.timeMs)}` : "incomplete"]] : [];
 }
 
 function headline(operator, warnings) {
@@ -54,6 +58,7 @@ export function Overview() {
             ["Written", rate(traffic.in), "by producers"],
             ["Read", rate(traffic.out), "by consumers"],
             ["Oldest unread record", ...oldestUnread(furthestBehind, allGroupsKnown)],
+            ...backupFigures(result.data.lastBackup),
           ],
         }),
         operator
