@@ -29,6 +29,8 @@
 #   large-stop  Tidemark only: its orderly stop                           (needs large)
 #   huge        Tidemark only: large with 30,000 partitions
 #   huge-kill   Tidemark only: kill -9 of a broker: time to new leaders, and from its restart until it is in sync (needs huge)
+#   backup      Tidemark only: the speed of a backup beside a consumer's, and of its restore beside a producer's
+#   backup-large  Tidemark only, once: the tool's resident memory in a backup and a restore of 9,000 partitions
 #   connections   CPU per GB with 100 and with 1,000 busy connections, half of them producers and half consumers
 #   restart     of a broker after kill -9, 100 partitions, a quarter of --gb and all of it, until all are in sync
 #   storage     one consumer that reads 1 GB from the device; p99 of 1,000 records a second beside it, and beside compaction
@@ -65,7 +67,7 @@
 #                  shown in columns of its own
 #   --tidemark-only NAME,...  spares Kafka the works sync or connections, which compare a cluster with itself
 #   --quick        one round, short warm-up: only checks that the script works; the figures mean little
-#   --rounds N     rounds of all works but the faults, restart, huge, calm and tls-calm (default 3);
+#   --rounds N     rounds of all works but the faults, restart, huge, backup-large, calm and tls-calm (default 3);
 #                  faults of a leader have five
 #   --memory N     GB left to the clusters; the script occupies the rest (default 12; 0 occupies nothing). On a machine
 #                  in use, file pages fill the memory. A fresh machine pays for the first use of each page, on many
@@ -83,7 +85,7 @@ set -euo pipefail
 source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 
 WORKS=(start fresh throughput latency consume memory everyday everyday-zstd everyday-lz4 steady kill pause term controller partitions idle
-  large large-stop huge huge-kill connections restart storage
+  large large-stop huge huge-kill backup backup-large connections restart storage
   slow sync compressed wide roll fill tx-latency tx-producers tx-load tx-read tx-coordinator
   queue queue-crowd queue-held queue-kill queue-first
   tls tls-latency tls-logins tls-jdk acls quotas calm tls-calm bare)
@@ -485,6 +487,7 @@ for ((round = 1; round <= rounds; round++)); do
   for target in "${targets[@]}"; do
     session "$round" "$target" partitions idle
     [[ $target != tidemark ]] || session "$round" "$target" large large-stop
+    [[ $target != tidemark ]] || session "$round" "$target" backup
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" connections
@@ -525,6 +528,7 @@ for target in "${targets[@]}"; do
 done
 if [[ " ${targets[*]} " == *" tidemark "* ]]; then
   session 1 tidemark huge huge-kill
+  session 1 tidemark backup-large
   session 1 tidemark calm
   secured_session 1 tidemark tls-calm
 fi

@@ -190,15 +190,21 @@ public final class Servers implements NodeProcesses {
     }
 
     private static double residentMb(Collection<Long> pids) {
-        double kib = 0;
-        for (long pid : pids) {
-            kib += read(pid, "status")
-                    .lines()
-                    .filter(line -> line.startsWith("VmRSS:"))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
-                    .sum();
-        }
-        return kib * 1024 / 1e6;
+        return pids.stream()
+                .mapToDouble(pid -> megabytes(read(pid, "status"), "VmRSS:"))
+                .sum();
+    }
+
+    /** Returns the most memory that a process has had resident so far, or 0 if it has ended. */
+    public static double peakResidentMb(long pid) {
+        return megabytes(text(Path.of("/proc", Long.toString(pid), "status")), "VmHWM:");
+    }
+
+    private static double megabytes(String status, String field) {
+        return status.lines()
+                .filter(line -> line.startsWith(field))
+                .mapToDouble(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024 / 1e6)
+                .sum();
     }
 
     private static String read(long pid, String file) {

@@ -163,6 +163,9 @@ public final class BenchMain implements Callable<Integer> {
                 figures.add(Figure.COLD_START, outcome.firstAck());
             }
             case "fill" -> new Filling(bootstrap, servers).run(seconds, figures);
+            case "backup" ->
+                new BackupWork(bootstrap, servers, script, data).speed(bytes(warmUpGb / 2), bytes(measuredGb), figures);
+            case "backup-large" -> new BackupWork(bootstrap, servers, script, data).memory(bytes(measuredGb), figures);
             case "restart" -> restart();
             case "storage" -> new StorageWork(bootstrap, servers, data, seconds).run(bytes(measuredGb), figures);
             case "sync" ->

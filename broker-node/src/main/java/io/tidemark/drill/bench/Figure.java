@@ -135,6 +135,12 @@ enum Figure {
     TLS_P99("  p99", "ms", Mark.atMost(0.5)),
     LOGINS_CPU("1,000 handshakes and logins in 10 s: brokers' CPU", "s", Mark.atMost(0.5)),
     LOGINS_P99_RISE("  rise of the p99 of 1,000 records/s beside them", "ms", Mark.ownAtMost(5)),
+    BACKUP("a backup to a directory", "MB/s", Mark.NONE),
+    BACKUP_RATIO("  to a consumer", "times", Mark.ownAtLeast(0.8)),
+    RESTORE("its restore", "MB/s", Mark.NONE),
+    RESTORE_RATIO("  to a producer", "times", Mark.ownAtLeast(0.8)),
+    BACKUP_MEMORY("a backup of 9,000 partitions: resident", "MB", Mark.ownAtMost(512)),
+    RESTORE_MEMORY("  its restore", "MB", Mark.ownAtMost(512)),
     BARE_GROWING("bare sockets and files, growing", "s/GB", Mark.NONE),
     BARE_OVERWRITE("  overwritten", "s/GB", Mark.NONE);
 

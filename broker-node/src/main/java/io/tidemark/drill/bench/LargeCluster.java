@@ -33,7 +33,7 @@ record LargeCluster(String bootstrap, Servers servers, int topicCount) {
     }
 
     /** The producer has Kafka's timeouts: retries would only add to the work of brokers that create logs. */
-    private void create() {
+    void create() {
         try (Topics topics = new Topics(bootstrap);
                 KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
                         Map.of(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap),

@@ -7,10 +7,12 @@ import io.tidemark.drill.plan.Measure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -30,7 +32,31 @@ public record ExactlyOnce(String processor, List<String> topics, List<Input> inp
     public void judge(List<? extends Collection<Long>> readers, Findings findings) {
         findings.count(Measure.COMMITTED, count(Outcome.COMMITTED));
         findings.count(Measure.ABORTED, count(Outcome.ABORTED));
-        List<Reading> readings = readers.stream().map(Reading::new).toList();
+        judgeReadings(readers.stream().map(Reading::new).toList(), findings);
+    }
+
+    /**
+     * Judges a cluster that was restored from a backup. The inputs are those below the group's offsets there: each needs
+     * its results, and no other may have any, because the processor would produce them again.
+     */
+    public void judgeRestored(Collection<Long> numbers, Findings findings) {
+        Reading reading = new Reading(numbers);
+        // A transaction may have committed after the backup.
+        List<Attempt> atTheCut = attempts.stream()
+                .map(attempt -> attempt.outcome() == Outcome.COMMITTED ? attempt.with(Outcome.UNKNOWN) : attempt)
+                .toList();
+        new ExactlyOnce(processor, topics, inputs, atTheCut).judgeReadings(List.of(reading), findings);
+        Set<Input> consumed = new HashSet<>(inputs);
+        findings.addAll(
+                Measure.RESULTS_DUPLICATED,
+                attempts.stream()
+                        .flatMap(attempt -> attempt.results().stream())
+                        .filter(result -> reading.has(result) && !consumed.contains(result.input()))
+                        .map(result -> processor + ": would process " + result.input() + " again for " + result.topic())
+                        .toList());
+    }
+
+    private void judgeReadings(List<Reading> readings, Findings findings) {
         add(findings, Measure.TORN, readings, this::torn);
         add(findings, Measure.ABORTED_READ, readings, this::abortedRead);
         add(findings, Measure.RESULTS_MISSING, readings, this::missing);

@@ -53,10 +53,13 @@ public enum Action {
     REASSIGN("reassign", Nodes.NONE, "moves a partition to other replicas", "partition", "to"),
     ELECT("elect", Nodes.NONE, "starts an election, preferred or unclean", "partition", "type"),
     JOIN("join", Nodes.NEEDED, "starts a broker that the cluster lacks until this step"),
-    BALLAST("ballast", Nodes.NONE, "fills a further topic, so that moves have something to copy", "mb"),
+    BALLAST("ballast", Nodes.NONE, "fills a further topic, so that moves have something to copy", "mb", "partitions?"),
     BALANCE("balance", Nodes.NONE, "unpins all partitions, and lets the balancer act until it is done"),
     DELETE_TOPIC("delete-topic", Nodes.NONE, "deletes a topic", "topic"),
     RESTORE_TOPIC("restore-topic", Nodes.NONE, "restores it", "topic"),
+    BACK_UP("back-up", Nodes.NONE, "starts repeated backups unless they run, and waits for the next whole one"),
+    KILL_BACKUP("kill-backup", Nodes.NONE, "kill -9 of the tool that takes the backups, then an immediate start"),
+    REPLACE_BALLAST("replace-ballast", Nodes.NONE, "restores the ballast from the last backup, in place of itself"),
     HOLD_TRANSACTION("hold-transaction", Nodes.NONE, "a processor leaves its next transaction open", "processor"),
     COMMIT_TRANSACTION("commit-transaction", Nodes.NONE, "it commits the held transaction, and waits", "processor"),
     ABORT_TRANSACTION("abort-transaction", Nodes.NONE, "it aborts the held transaction, and waits", "processor"),
@@ -174,6 +177,11 @@ public enum Action {
     /** True if the action applies to a client of the drill and leaves the cluster alone. */
     public boolean isForProcessor() {
         return arguments.contains("processor");
+    }
+
+    /** True if the action runs {@code tidemark backup}. It is no fault, and so explains no change of an ISR. */
+    public boolean isForBackup() {
+        return this == BACK_UP || this == KILL_BACKUP || this == REPLACE_BALLAST;
     }
 
     public boolean isForTable() {

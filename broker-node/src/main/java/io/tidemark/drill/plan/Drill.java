@@ -33,7 +33,8 @@ public record Drill(
         Map<Measure, Bound> expected = new EnumMap<>(Measure.class);
         for (Measure measure : Measure.values()) {
             if (workload.lacksFor(measure) != null
-                    || measure.isOfDisks() && !bounds.ofAll().containsKey(measure)) {
+                    || (measure.isOfDisks() || measure.isOfBackups())
+                            && !bounds.ofAll().containsKey(measure)) {
                 continue;
             }
             Bound own = bounds.ofAll().getOrDefault(measure, measure.usual());

@@ -40,7 +40,9 @@ public enum Measure {
     JOBS_LOST("jobs-lost", Bound.exactly(0), "unacknowledged records of queues that their group never got again"),
     LEADER_MOVE_MS("leader-move-ms", Bound.ANY, "longest time from the fault of a disk to a partition's new leader"),
     MOVE_PAUSE_MS("move-pause-ms", Bound.ANY, "longest pause of a partition for a move between disks"),
-    DISK_GAP("disk-gap", Bound.ANY, "percentage points between a broker's fullest and emptiest disk in the end");
+    DISK_GAP("disk-gap", Bound.ANY, "percentage points between a broker's fullest and emptiest disk in the end"),
+    CUT_HOLD_MS("cut-hold-ms", Bound.ANY, "longest time for which the cut of a backup has held commits"),
+    RESTORED("restored", Bound.ANY, "records that a new cluster has got from the last backup");
 
     private final String key;
     private final Bound usual;
@@ -78,7 +80,7 @@ public enum Measure {
                     P99_BEFORE_US,
                     P99_US,
                     P99_LATE_US -> false;
-            default -> !isOfFurtherClients() && !isOfDisks();
+            default -> !isOfFurtherClients() && !isOfDisks() && !isOfBackups();
         };
     }
 
@@ -90,6 +92,11 @@ public enum Measure {
     /** True if the measure needs a broker with several disks, and is reported only if the file expects it. */
     boolean isOfDisks() {
         return this == LEADER_MOVE_MS || this == MOVE_PAUSE_MS || this == DISK_GAP;
+    }
+
+    /** True if the measure needs the step back-up, and is reported only if the file expects it. */
+    boolean isOfBackups() {
+        return this == CUT_HOLD_MS || this == RESTORED;
     }
 
     /** True if only drills with tables take this measure. */

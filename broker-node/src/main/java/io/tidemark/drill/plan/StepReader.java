@@ -290,6 +290,9 @@ final class StepReader {
             case "disk", "percent" -> {
                 return Long.toString(value.number(1, 99));
             }
+            case "partitions" -> {
+                return Long.toString(value.number(1, 10_000));
+            }
             case "mb" -> {
                 return Long.toString(value.number(1, 100_000));
             }

@@ -70,6 +70,21 @@ final class ClusterMaker {
         return cluster;
     }
 
+    /**
+     * Starts an empty cluster beside the stopped one of a drill. If that was secured, this one has certificates and an
+     * administrator of its own, and no other user.
+     */
+    DrillCluster makeSuccessor(Drill drill, boolean secure, Path work) {
+        DrillCluster cluster = tidemark(drill, work, Surroundings.NONE);
+        if (secure) {
+            cluster.query("secure");
+        } else {
+            cluster.format();
+            cluster.up();
+        }
+        return cluster;
+    }
+
     private Surroundings surroundings(Drill drill, Path work) {
         Path programs = scripts.resolve("drill");
         Network network = null;
@@ -270,6 +285,7 @@ final class ClusterMaker {
 
     private static void write(Path file, String text) {
         try {
+            Files.createDirectories(file.getParent());
             Files.writeString(file, text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -277,6 +277,11 @@ final class DrillCluster {
         return Tool.run(with(metadataLog, command));
     }
 
+    /** Returns the words of a command of {@code tidemark} for this cluster. */
+    List<String> command(String... words) {
+        return Tool.tidemark(metadataLog, words);
+    }
+
     static List<String> with(List<String> words, String... more) {
         List<String> all = new ArrayList<>(words);
         all.addAll(List.of(more));

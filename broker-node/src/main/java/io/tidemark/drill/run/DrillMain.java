@@ -152,7 +152,7 @@ public final class DrillMain implements Callable<Integer> {
         }
         DrillRun.checkFits(drill, cluster);
         StopGuard guard = cluster.isOwn() || force ? StopGuard.NONE : new StopGuard(cluster::objection);
-        DrillOutcome outcome = new DrillRun(drill, cluster, guard, journal).run();
+        DrillOutcome outcome = new DrillRun(drill, cluster, guard, journal, maker, work).run();
         breakdowns.check();
 
         Files.writeString(report.resolve(name + ".txt"), TextReport.of(outcome));

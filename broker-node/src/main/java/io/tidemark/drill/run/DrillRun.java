@@ -19,6 +19,7 @@ import io.tidemark.drill.plan.Measure;
 import io.tidemark.drill.plan.Step;
 import io.tidemark.drill.report.DrillOutcome;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -43,6 +44,8 @@ final class DrillRun {
     private final DrillCluster cluster;
     private final StopGuard guard;
     private final Journal journal;
+    private final RepeatedBackups backups;
+    private final RestoredCluster restored;
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -58,11 +61,13 @@ final class DrillRun {
     private long endMs;
     private String version;
 
-    DrillRun(Drill drill, DrillCluster cluster, StopGuard guard, Journal journal) {
+    DrillRun(Drill drill, DrillCluster cluster, StopGuard guard, Journal journal, ClusterMaker maker, Path work) {
         this.drill = drill;
         this.cluster = cluster;
         this.guard = guard;
         this.journal = journal;
+        this.backups = new RepeatedBackups(cluster, work);
+        this.restored = new RestoredCluster(drill, cluster, backups, maker, work.resolve("restored"));
         drill.cluster().partitions().forEach(name -> partitions.add(FaultInjector.partition(name)));
     }
 
@@ -180,10 +185,13 @@ final class DrillRun {
         Function<Step, Runnable> actor = step -> {
             if (step.action().isForTable()) {
                 return load.tables().run(step, admins, journal::tell);
+            } else if (step.action().isForBackup()) {
+                return backups.run(step, admins, journal::tell);
             }
             return step.action().isForProcessor() ? processors.run(step, journal::tell) : injector.run(step);
         };
         boolean done = attempt("the steps", () -> Schedule.run(drill.steps(), startMs, actor));
+        backups.kill();
         processors.release();
         if (done) {
             journal.tell("all steps are done; the load runs for " + drill.lengthMs() / 1000.0 + " s at least");
@@ -219,9 +227,11 @@ final class DrillRun {
                 : faults.stream().mapToLong(Fault::endMs).max().orElse(startMs);
         journal.tell("reading the changes of leaders and ISRs");
         TreeMap<String, DrillOutcome.Partition> shown = new TreeMap<>();
+        List<Promises> original = new ArrayList<>();
         for (TopicPartition partition : partitions) {
             Promises promises = load.promises(partition, records.getOrDefault(partition, List.of()));
             reckoning.add(promises);
+            original.add(promises);
             shown.put(partition.toString(), partition(load, sampler, promises, faults, repairedMs));
         }
         found.putAll(PartitionMeasures.together(
@@ -235,6 +245,11 @@ final class DrillRun {
             attempt("measuring the disks", () -> measureDisks(admins, faults, shown));
         }
         stopAndCompare(shown, records);
+        backups.longestHoldMs().ifPresent(ms -> found.put(Measure.CUT_HOLD_MS, ms));
+        if (drill.bounds().ofAll().containsKey(Measure.RESTORED)) {
+            journal.tell("restoring the last backup into a new cluster");
+            attempt("restoring", () -> add(restored.judge(original, load.processors())));
+        }
         cleaning.run();
         journal.tell("the drill has ended");
         return new DrillOutcome(
@@ -267,8 +282,12 @@ final class DrillRun {
     }
 
     private void add(Findings findings) {
-        found.putAll(findings.counts());
-        examples.putAll(findings.examples());
+        findings.counts().forEach((measure, count) -> found.merge(measure, count, Long::sum));
+        findings.examples()
+                .forEach((measure, more) -> examples.merge(
+                        measure,
+                        more,
+                        (a, b) -> Stream.concat(a.stream(), b.stream()).toList()));
     }
 
     /** @param first changes of the drill's first partition, beginning with its creation */
@@ -378,9 +397,10 @@ final class DrillRun {
     /** Throws DrillException, before anything is changed, if a running cluster does not have what the drill needs. */
     static void checkFits(Drill drill, DrillCluster cluster) {
         if ((cluster.isKafka() || !cluster.isOwn())
-                && drill.steps().stream().anyMatch(step -> step.action().tends())) {
+                && drill.steps().stream()
+                        .anyMatch(step -> step.action().tends() || step.action().isForBackup())) {
             throw new DrillException(
-                    "this drill uses the balancer or undo, which it does only in a Tidemark cluster of its own");
+                    "this drill uses the balancer, undo or backups, which it does only in a Tidemark cluster of its own");
         }
         if (cluster.isOwn()) {
             return;

@@ -284,7 +284,7 @@ final class FaultInjector {
                 start(nodes);
                 absent.removeAll(nodes);
             }
-            case BALLAST -> new Tending(cluster, admins).ballast(step.number("mb"));
+            case BALLAST -> new Tending(cluster, admins).ballast(step);
             case BALANCE -> tell.accept(new Tending(cluster, admins).balance(this::letFaultsEnd));
             case DELETE_TOPIC -> admins.delete(List.of(step.argument("topic")));
             case RESTORE_TOPIC -> new Tending(cluster, admins).restore(step.argument("topic"));
@@ -297,6 +297,9 @@ final class FaultInjector {
             // The nodes already have their name.
             case NOTE -> {}
             case AWAIT,
+                    BACK_UP,
+                    KILL_BACKUP,
+                    REPLACE_BALLAST,
                     HOLD_TRANSACTION,
                     COMMIT_TRANSACTION,
                     ABORT_TRANSACTION,

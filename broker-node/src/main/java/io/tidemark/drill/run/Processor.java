@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -154,6 +155,35 @@ final class Processor {
         List<String> topics = plan.to().stream().map(TopicPlan::name).toList();
         new ExactlyOnce(plan.name(), topics, inputs(), log.attempts())
                 .judge(List.of(numbers(readBack::get), numbers(reader::reads)), findings);
+    }
+
+    /** Judges the results and the group's offsets in a cluster that was restored from a backup. */
+    void judgeRestored(String restored, Admins admins, Findings findings) {
+        String name = plan.name() + " after the restore";
+        List<Input> consumed = new ArrayList<>();
+        admins.ask(admin -> admin.listConsumerGroupOffsets(plan.name()).partitionsToOffsetAndMetadata())
+                .forEach((partition, next) -> {
+                    long end = admins.ask(admin -> admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                                    .partitionResult(partition))
+                            .offset();
+                    if (next.offset() > end) {
+                        findings.addAll(
+                                Measure.UNSEEN, List.of(name + ": its offset is beyond the end of " + partition));
+                    }
+                    ReadBack.all(restored, partition, 0).stream()
+                            .filter(record -> record.offset() < next.offset())
+                            .forEach(record -> consumed.add(new Input(partition, record.offset())));
+                });
+        findings.addAll(
+                Measure.HANGING,
+                outputs.stream()
+                        .filter(output -> admins.producers(output).stream()
+                                .anyMatch(producer ->
+                                        producer.currentTransactionStartOffset().isPresent()))
+                        .map(output -> name + ": " + output + " has an open transaction")
+                        .toList());
+        new ExactlyOnce(name, plan.to().stream().map(TopicPlan::name).toList(), consumed, log.attempts())
+                .judgeRestored(numbers(output -> ReadBack.committed(restored, output)), findings);
     }
 
     private List<Long> numbers(Function<TopicPartition, List<ReadRecord>> reads) {

@@ -86,6 +86,10 @@ final class Processors {
         return findings;
     }
 
+    void judgeRestored(String bootstrap, Admins admins, Findings findings) {
+        byName.values().forEach(processor -> processor.judgeRestored(bootstrap, admins, findings));
+    }
+
     /** Returns where a transaction is open. It asks what {@code kafka-transactions find-hanging} asks. */
     private List<String> open(Admins admins, String id) {
         List<String> open = new ArrayList<>();

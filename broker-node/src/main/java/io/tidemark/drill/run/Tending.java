@@ -59,10 +59,13 @@ record Tending(DrillCluster cluster, Admins admins) {
                 .collect(Collectors.joining(","));
     }
 
-    void ballast(long megabytes) {
-        admins.ask(admin -> admin.createTopics(
-                        List.of(new NewTopic(BALLAST, Optional.of(BALLAST_PARTITIONS), Optional.empty())))
-                .all());
+    void ballast(Step step) {
+        long megabytes = step.number("mb");
+        int partitions =
+                step.arguments().containsKey("partitions") ? (int) step.number("partitions") : BALLAST_PARTITIONS;
+        admins.ask(
+                admin -> admin.createTopics(List.of(new NewTopic(BALLAST, Optional.of(partitions), Optional.empty())))
+                        .all());
         Map<String, Object> settings = ClientSettings.withLogin(
                 Map.of("bootstrap.servers", cluster.bootstrap(), "batch.size", 10 * RECORD_BYTES));
         RateLimiter pace = RateLimiter.create(RECORDS_PER_SECOND / 4);
@@ -77,7 +80,7 @@ record Tending(DrillCluster cluster, Admins admins) {
                 }
                 pace.acquire();
                 producer.send(
-                        new ProducerRecord<>(BALLAST, (int) (n / 10 % BALLAST_PARTITIONS), null, value),
+                        new ProducerRecord<>(BALLAST, (int) (n / 10 % partitions), null, value),
                         (written, failure) -> failed.compareAndSet(null, failure));
             }
         }

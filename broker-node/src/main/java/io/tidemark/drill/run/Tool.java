@@ -59,6 +59,18 @@ public final class Tool {
         }
     }
 
+    /**
+     * Returns the words of a command of {@code tidemark}.
+     *
+     * @param script another script of the same folder, and the options that name the cluster
+     */
+    public static List<String> tidemark(List<String> script, String... words) {
+        List<String> all = DrillCluster.with(
+                List.of(Path.of(script.get(0)).resolveSibling("tidemark").toString()), words);
+        all.addAll(script.subList(1, script.size()));
+        return all;
+    }
+
     /** Parses the output of a command; throws DrillException if it is not JSON. */
     public static JsonNode json(String output) {
         try {

@@ -93,6 +93,22 @@ class ExactlyOnceTest {
                 .isEqualTo(Map.of(Measure.TORN, 1L, Measure.RESULTS_MISSING, 1L));
     }
 
+    @Test
+    void backupHasATransactionWithItsOffsetsOrNotAtAll() {
+        assertThat(restored(List.of(INPUT), 20L, 21L)).isEmpty();
+        assertThat(restored(List.of())).isEmpty();
+        assertThat(restored(List.of(INPUT), 20L)).containsEntry(Measure.TORN, 1L);
+        assertThat(restored(List.of(INPUT))).isEqualTo(Map.of(Measure.RESULTS_MISSING, 2L));
+        assertThat(restored(List.of(), 20L, 21L)).isEqualTo(Map.of(Measure.RESULTS_DUPLICATED, 2L));
+        assertThat(restored(List.of(INPUT), 10L, 11L)).isEqualTo(Map.of(Measure.ABORTED_READ, 2L));
+    }
+
+    private static Map<Measure, Long> restored(List<Input> consumed, Long... results) {
+        Findings findings = new Findings();
+        new ExactlyOnce("p", List.of("a", "b"), consumed, ABORT_THEN_COMMIT).judgeRestored(List.of(results), findings);
+        return violations(findings);
+    }
+
     private static Attempt attempt(int serial, Outcome outcome) {
         return new Attempt(
                 serial,
