@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,16 +28,62 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/operating/backup.md as they stand there. Brokers 1 and 2 have two disks, broker 3 has one. */
+/** Runs the commands of docs/operating/backup.md as they stand there, and a script that copies stopped directories. */
 @Tag("long")
 class BackupRecipeTest {
     private static final Path TREE = Path.of("..").toAbsolutePath().normalize();
     private static final String TOPIC = ProcessCluster.TOPIC;
     private static final int PARTITIONS = 6;
 
+    private static final String COPY_DIRECTORIES = """
+            mkdir -m 700 backup
+            for n in 1 2 3; do
+                dirs=$(tidemark cluster directories $n) &&
+                tidemark cluster stop $n &&
+                echo "$dirs" | nl | (while read -r disk dir; do
+                    tar -czf backup/node-$n-$disk.tgz --exclude disk.reserve -C "$dir" . || exit 1
+                done) &&
+                tidemark cluster start $n &&
+                tidemark cluster wait-healthy --timeout 600 || break
+            done
+            tidemark metadata export backup
+            tidemark cluster cluster-id >backup/cluster.id
+            """;
+
+    private static final String RESTORE_DIRECTORIES = """
+            for n in 1 2 3; do
+                tidemark cluster directories $n | nl | while read -r disk dir; do
+                    mkdir -p "$dir" && tar -xzf backup/node-$n-$disk.tgz -C "$dir"
+                done
+            done
+            tidemark cluster format --cluster-id "$(cat backup/cluster.id)" --from-image "$(ls backup/snapshot.* | head -n 1)"
+            tidemark cluster up
+            tidemark cluster wait-healthy
+            """;
+
     @TempDir
     private Path root;
 
+    @Test
+    void commandsOfTheManualRestoreALostCluster() throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.unformatted(root)) {
+            cluster.succeeds("format");
+            cluster.succeeds("up");
+            write(cluster);
+            List<String> written = read(cluster);
+            runFirstCommandsOf("Back up", cluster);
+            cluster.succeeds("down");
+            Files.move(root.resolve("cluster"), root.resolve("lost"));
+            cluster.succeeds("format");
+            cluster.succeeds("up");
+
+            runFirstCommandsOf("Restore a cluster", cluster);
+            assertThat(read(cluster)).containsExactlyInAnyOrderElementsOf(written);
+            assertThat(runFirstCommandsOf("Restore a topic", cluster)).contains("orders-old", "restored 1 topic");
+        }
+    }
+
+    /** Brokers 1 and 2 have two disks, broker 3 has one. */
     @Test
     void restoredClusterHasTheRecordsOfAllDisks() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.unformatted(root)) {
@@ -53,13 +100,13 @@ class BackupRecipeTest {
 
             List<String> identities = identities(cluster);
 
-            String output = runFirstCommandsOf("Back up a running cluster", cluster);
+            String output = run(COPY_DIRECTORIES, cluster);
             assertThat(root.resolve("backup").toFile().list())
                     .as(output)
                     .contains("node-1-1.tgz", "node-1-2.tgz", "node-2-1.tgz", "node-2-2.tgz", "node-3-1.tgz");
             cluster.succeeds("down");
             Files.move(root.resolve("cluster"), root.resolve("lost"));
-            runFirstCommandsOf("Restore", cluster);
+            run(RESTORE_DIRECTORIES, cluster);
 
             // The other replicas would make up for the records of a disk that was left out, but not for its id.
             assertThat(identities(cluster)).isEqualTo(identities);
@@ -121,12 +168,21 @@ class BackupRecipeTest {
     }
 
     private String runFirstCommandsOf(String heading, ProcessCluster cluster) throws Exception {
-        Matcher block = Pattern.compile("(?s)\n## " + heading + "\n.*?\n\n(    .*?)\n\n")
+        Matcher block = Pattern.compile("(?s)\n## " + heading + "(?:\n.*?)??\n\n(    .*?)\n\n")
                 .matcher(Files.readString(TREE.resolve("docs/operating/backup.md")));
         assertThat(block.find()).as(heading).isTrue();
+        return run(
+                block.group(1)
+                        .replace("/mnt/backup", "backups")
+                        .replace("--topic orders", "--topic " + TOPIC)
+                        .replace("10:42", Instant.now().toString()),
+                cluster);
+    }
+
+    private String run(String commands, ProcessCluster cluster) throws Exception {
         nameTheCluster(cluster);
         ProcessCluster.Run run = ProcessCluster.run(
-                List.of("bash", "-ec", "cd \"$0\"\nPATH=$PWD/scripts:$PATH\n" + block.group(1), root.toString()),
+                List.of("bash", "-ec", "cd \"$0\"\nPATH=$PWD/scripts:$PATH\n" + commands, root.toString()),
                 NodeClasses.environment(),
                 root,
                 900);
@@ -138,9 +194,16 @@ class BackupRecipeTest {
     private void nameTheCluster(ProcessCluster cluster) throws IOException {
         Path file = Files.createDirectories(root.resolve("scripts")).resolve("tidemark");
         Files.writeString(
-                file,
-                "#!/bin/sh\ncommand=$1\nshift\nexec '%s' \"$command\" --inventory '%s' --data '%s' \"$@\"\n"
-                        .formatted(TREE.resolve("scripts/tidemark"), cluster.inventory, root.resolve("cluster")));
+                file, """
+                #!/bin/sh
+                command=$1
+                shift
+                case $command-$1 in
+                  backup-create | backup-restore) command="backup $1"; shift ;;
+                  backup-*) exec '%1$s' backup "$@" ;;
+                esac
+                exec '%1$s' $command --inventory '%2$s' --data '%3$s' "$@"
+                """.formatted(TREE.resolve("scripts/tidemark"), cluster.inventory, root.resolve("cluster")));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 }
