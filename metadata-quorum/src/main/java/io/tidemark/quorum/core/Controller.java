@@ -74,7 +74,7 @@ public final class Controller {
         } else if (command instanceof QuorumCommand.SaveOffsets save) {
             return Undo.save(pending, save);
         } else if (command instanceof QuorumCommand.OfBackup ofBackup) {
-            return Backups.decide(pending, ofBackup, context);
+            return BackupDecisions.decide(pending, ofBackup, context);
         } else if (command instanceof QuorumCommand.MoveReplicas moves) {
             return BalancerMoves.decide(pending, moves, context);
         } else if (command instanceof QuorumCommand.RetireBroker retire) {

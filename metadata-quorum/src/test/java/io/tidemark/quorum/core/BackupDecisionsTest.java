@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The controller creates the topics of a restore hidden and copied, names them at the end, and notes backups (W9, W2). */
 @Tag("core")
-class BackupsTest {
+class BackupDecisionsTest {
     private static final int SOURCE_EPOCH = 7;
 
     private TestCluster c = TestCluster.baseline(3, 2, false);
@@ -82,7 +82,7 @@ class BackupsTest {
         begin("k", false, copy("a", 2));
         PartitionState copied = copies().get(0).partition(1);
         assertThat(c.image.topic("a")).isNull();
-        assertThat(copied.leaderEpoch()).isEqualTo(SOURCE_EPOCH + Backups.EPOCH_LEAD);
+        assertThat(copied.leaderEpoch()).isEqualTo(SOURCE_EPOCH + BackupDecisions.EPOCH_LEAD);
         assertThat(copied.minIsr()).isEqualTo(2);
         assertThat(c.image.shares().of(1).replicas()).isEqualTo(3);
         snapshotHoldsTheSameState();

@@ -30,7 +30,7 @@ import java.util.TreeMap;
  * Makes the active controller's decisions for the backup tool: notes a backup (W2), and creates and names the topics of
  * a restore (W9). Such a topic stays hidden while the tool fills it, so no client sees a part of it. Lives for one command.
  */
-final class Backups {
+final class BackupDecisions {
     /** The distance of a copy's first leader epoch from the source's. Consumers ignore a leader of a lower epoch (M11). */
     static final int EPOCH_LEAD = 1_000;
 
@@ -57,7 +57,7 @@ final class Backups {
     /** The partitions that this entry may still create or rename. The limit bounds the time of one decision. */
     private int room;
 
-    private Backups(ClusterImage image, DecideContext context, String client) {
+    private BackupDecisions(ClusterImage image, DecideContext context, String client) {
         this.image = image;
         this.context = context;
         this.client = client;
@@ -65,7 +65,7 @@ final class Backups {
     }
 
     static Decision decide(ClusterImage image, QuorumCommand.OfBackup command, DecideContext context) {
-        Backups backups = new Backups(image, context, command.client());
+        BackupDecisions backups = new BackupDecisions(image, context, command.client());
         MetadataEntry.Cause cause = Causes.client(command.getClass().getSimpleName(), command.client());
         Problem problem = backups.collect(command);
         if (problem != null) {
