@@ -360,8 +360,9 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheSingleProcessNodeAndTheConsoleUseTheQuorumModule() {
-        onlyIn("io.tidemark.quorum..", BROKER + "app..", CONSOLE + "..").check(MAIN);
+    void onlyTheSingleProcessNodeTheConsoleAndBackupsUseTheQuorumModule() {
+        onlyIn("io.tidemark.quorum..", BROKER + "app..", CONSOLE + "..", ALL + "backup.create")
+                .check(MAIN);
     }
 
     @Test

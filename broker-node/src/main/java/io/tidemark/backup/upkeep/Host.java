@@ -22,7 +22,7 @@ public interface Host extends Executor {
     /** Returns a name for this process, of letters, digits and dots. */
     String process();
 
-    /** True if the process of that name has certainly ended. */
+    /** True if the work for which the process of that name took a lock has certainly ended. */
     boolean hasEnded(String process);
 
     /** Returns the random part of file names. */

@@ -13,13 +13,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** The real machine as a {@link Host}. */
+/** The real machine as the {@link Host} of one command. */
 public final class LocalHost implements Host, AutoCloseable {
     private static final int WORKERS = 8;
 
     private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS, Threads.numberedDaemons("backup"));
     private final SecureRandom random = new SecureRandom();
     private final String processTable = processTable();
+    private final String process =
+            processTable + "." + randomName() + "." + ProcessHandle.current().pid();
 
     /**
      * Names the processes that this one can see by their ids: on Linux, those of its user in the same boot and
@@ -60,14 +62,16 @@ public final class LocalHost implements Host, AutoCloseable {
 
     @Override
     public String process() {
-        return processTable + "." + ProcessHandle.current().pid();
+        return process;
     }
 
+    /** A command holds one lock at a time, so a lock with its own name is left from a run that has failed. */
     @Override
-    public boolean hasEnded(String process) {
-        return process.matches(processTable + "\\.\\d{1,10}")
-                && ProcessHandle.of(Long.parseLong(process.substring(processTable.length() + 1)))
-                        .isEmpty();
+    public boolean hasEnded(String holder) {
+        return holder.equals(process)
+                || (holder.matches(processTable + "\\.\\w+\\.\\d{1,10}")
+                        && ProcessHandle.of(Long.parseLong(holder.substring(holder.lastIndexOf('.') + 1)))
+                                .isEmpty());
     }
 
     @Override
