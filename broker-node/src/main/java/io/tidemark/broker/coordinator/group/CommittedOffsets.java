@@ -23,8 +23,10 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Reads the offsets of all groups that this broker coordinates, for the measurement of their lag and for cuts. Blocks; one thread at
- * a time. After a failed write, Kafka's coordinator lists the entries that it has reverted twice, so repetitions are
+ * Reads the offsets of all groups that this broker coordinates, for the measurement of their lag and for cuts.
+ * Blocks; one thread at a time.
+ *
+ * <p>After a failed write, Kafka's coordinator lists the entries that it has reverted twice, so repetitions are
  * dropped.
  */
 public final class CommittedOffsets {
