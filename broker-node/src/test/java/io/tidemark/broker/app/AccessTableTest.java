@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.coordinator.group.StreamsMember;
 import io.tidemark.broker.net.SampleRequests;
+import io.tidemark.broker.partition.traffic.CopyRequest;
 import io.tidemark.model.metadata.OwnResource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -146,6 +147,9 @@ class AccessTableTest {
                         .versions(3, LATEST)
                         .with(ProduceRequestData.class, data -> data.setTransactionalId(null)),
                 row(ApiKeys.PRODUCE, transaction(WRITE), topic(WRITE)).versions(3, LATEST),
+                row(ApiKeys.PRODUCE, cluster(ALTER))
+                        .versions(13, LATEST)
+                        .with(ProduceRequestData.class, data -> data.setAcks(CopyRequest.ACKS)),
                 row(ApiKeys.FETCH, topic(READ))
                         .with(
                                 FetchRequestData.class,

@@ -1,6 +1,5 @@
 package io.tidemark.broker.explore;
 
-import java.util.Collections;
 import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.core.replica.Effects;
 import io.tidemark.broker.core.replica.Fetch;
@@ -19,6 +18,7 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

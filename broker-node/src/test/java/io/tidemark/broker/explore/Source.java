@@ -1,9 +1,10 @@
 package io.tidemark.broker.explore;
 
-import io.tidemark.model.EpochHistory;
-import java.util.List;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.EpochHistory;
+import java.util.List;
+
 /** The log that a tool copies into the explored partition. It begins with a gap, and has one between two epochs. */
 final class Source {
     static final int END = 4;
@@ -17,7 +18,9 @@ final class Source {
     private Source() {}
 
     static ReplicaEvent.CopyRequested request(long from, long to) {
-        List<ReplicaEvent.CopiedRun> runs = BATCHES.stream().filter(run -> run.from() >= from && run.to() <= to).toList();
+        List<ReplicaEvent.CopiedRun> runs = BATCHES.stream()
+                .filter(run -> run.from() >= from && run.to() <= to)
+                .toList();
         return new ReplicaEvent.CopyRequested(0, from, to, runs, Long.MAX_VALUE);
     }
 

@@ -214,9 +214,12 @@ final class Following {
                 return;
             }
             int epoch = first.epoch();
-            if (i == 0 && epoch < log.epochs().latestEpoch() && (state.copy().copied() || epoch < state.copy().firstOwnEpoch())) {
+            if (i == 0
+                    && epoch < log.epochs().latestEpoch()
+                    && (state.copy().copied() || epoch < state.copy().firstOwnEpoch())) {
                 // A leader whose log began inside a gap did not know the epoch before that gap (M12).
-                truncate(log.endBefore(epoch + 1), "the leader has filled a gap in the earlier epoch " + epoch, effects);
+                truncate(
+                        log.endBefore(epoch + 1), "the leader has filled a gap in the earlier epoch " + epoch, effects);
                 return;
             }
             Check.that(

@@ -1,6 +1,7 @@
 package io.tidemark.broker.core.replica;
 
 import io.tidemark.model.metadata.ErrorCode;
+
 /**
  * Decides what the leader of a copied partition appends (M9). Batches keep the offsets and leader epochs of their
  * source, and fillers cover the offsets between them (M12). The result depends on the source alone, not on who leads or
@@ -43,14 +44,20 @@ final class LeaderCopy {
             // The offsets of a request that was lost must not be taken for a gap.
             return refused(request, ErrorCode.OFFSET_OUT_OF_RANGE, "the log ends at offset " + log.stagedEnd());
         } else if (leader.underMinIsr()) {
-            return refused(request, ErrorCode.NOT_ENOUGH_REPLICAS, "ISR " + leader.isr().isr() + " is below the min ISR");
+            return refused(
+                    request,
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    "ISR " + leader.isr().isr() + " is below the min ISR");
         }
         int latest = log.epochs().latestEpoch();
         for (ReplicaEvent.CopiedRun run : request.runs()) {
             if (run.epoch() < latest || run.epoch() >= leader.leaderEpoch()) {
-                return refused(request, ErrorCode.INVALID_REQUEST,
+                return refused(
+                        request,
+                        ErrorCode.INVALID_REQUEST,
                         "the batch at offset " + run.from() + " has the leader epoch " + run.epoch()
-                        + ", but the log takes only " + Math.max(0, latest) + " to " + (leader.leaderEpoch() - 1));
+                                + ", but the log takes only " + Math.max(0, latest) + " to "
+                                + (leader.leaderEpoch() - 1));
             }
             latest = run.epoch();
         }

@@ -1,7 +1,7 @@
 package io.tidemark.broker.core.replica;
 
-import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.Check;
+import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
 import java.util.Map;
@@ -76,8 +76,8 @@ final class Leading {
         Leading leading = new Leading(leader, watchers, index, nowMs);
         // The history of a copied log has only the epochs of its source (M10).
         if (!state.copy().copied()) {
-        log.epochs(log.epochs().assign(leader.leaderEpoch(), leader.epochStart()));
-        effects.add(new Effect.PersistEpochs(log.epochs()));
+            log.epochs(log.epochs().assign(leader.leaderEpoch(), leader.epochStart()));
+            effects.add(new Effect.PersistEpochs(log.epochs()));
         }
         effects.say(
                 "leads with leader epoch %d from offset %d, partition epoch %d, high watermark %d, ISR %s, replicas %s",
@@ -274,7 +274,9 @@ final class Leading {
      */
     private ReadVerdict aheadInCopy(Fetch.OfFollower fetch, long nowMs, Effects effects) {
         ReadVerdict verdict = followerFetch(fetch.at(log.writtenEnd()), nowMs, effects);
-        return verdict instanceof ReadVerdict.Allowed ? new ReadVerdict.Refused(ErrorCode.NOT_LEADER_OR_FOLLOWER) : verdict;
+        return verdict instanceof ReadVerdict.Allowed
+                ? new ReadVerdict.Refused(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+                : verdict;
     }
 
     /** G1.31. A bound that is out of date loses nothing: each replica guards its own log (G1.33). */

@@ -41,7 +41,8 @@ public sealed interface ReplicaEvent {
      *
      * @param runs the validated batches among these offsets, in order and without overlaps
      */
-    record CopyRequested(long token, long from, long to, List<CopiedRun> runs, long deadlineMs) implements ReplicaEvent {}
+    record CopyRequested(long token, long from, long to, List<CopiedRun> runs, long deadlineMs)
+            implements ReplicaEvent {}
 
     /** Batches of one leader epoch that cover all offsets {@code from} up to {@code to}, exclusive. */
     record CopiedRun(long from, long to, int epoch) {}

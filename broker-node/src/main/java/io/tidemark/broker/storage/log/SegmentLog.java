@@ -143,18 +143,17 @@ public final class SegmentLog {
      * once they are deleted: the history then no longer tells them from deleted batches of its own.
      */
     public long copiedEnd() {
-        if (firstOwnEpoch == 0) {
+        if (firstOwnEpoch == 0
+                || epochs().isEmpty()
+                || epochs().entries().get(0).epoch() >= firstOwnEpoch) {
             return 0;
         }
-        List<EpochAndOffset> entries = epochs.history().entries();
+        List<EpochAndOffset> entries = epochs().entries();
         long end = tail.stagedEnd();
-        for (int i = entries.size() - 1; i >= 0; i--) {
-            if (entries.get(i).epoch() < firstOwnEpoch) {
-                return end;
-            }
+        for (int i = entries.size() - 1; entries.get(i).epoch() >= firstOwnEpoch; i--) {
             end = entries.get(i).offset();
         }
-        return 0;
+        return end;
     }
 
     /** Returns the offset below which batches may lack records, after compaction here or in the source of a copy. */

@@ -150,4 +150,26 @@ class InquiryTest {
         assertThat(leader.core.admits(epoch(5))).isFalse();
         assertThat(leader.core.nextDeadlineMs()).isEqualTo(Long.MAX_VALUE);
     }
+
+    @Test
+    void m23_copiedTransactionIsAbortedWhateverTheCoordinatorSays() {
+        leader.open(5);
+        leader.step(new ParticipantEvent.FoundCopied(PID));
+        leader.batch(OLD, 5);
+        Marker commit = new Marker(epoch(5), COMMIT, 0, OLD, 1);
+
+        // The first marker fails, as it does below the min ISR.
+        leader.ownMarkers.clear();
+        leader.step(new ParticipantEvent.AbortEnded(PID));
+        assertThat(leader.core.judge(commit, 0))
+                .isEqualTo(new MarkerVerdict.Write(new Marker(epoch(5), ABORT, 0, OLD, 1)));
+        leader.pass(TransactionSettings.DEFAULTS.maxRetryMs());
+        assertThat(leader.questions).isEmpty();
+        finishAbort();
+
+        leader.answer(NONE);
+        leader.open(5);
+        assertThat(leader.released).containsValue(NONE);
+        assertThat(leader.core.judge(commit, 0)).isEqualTo(new MarkerVerdict.Write(commit));
+    }
 }
