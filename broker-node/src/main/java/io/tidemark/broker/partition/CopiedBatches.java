@@ -2,7 +2,10 @@ package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.traffic.CopyRequest;
+import io.tidemark.broker.storage.compaction.BatchBuilder;
+import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.TopicSettings;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -12,6 +15,16 @@ import org.apache.kafka.common.protocol.Errors;
 public interface CopiedBatches {
     /** Neighbouring batches of one leader epoch, as the log stores them. */
     record Run(ReplicaEvent.CopiedRun offsets, ByteBuffer bytes) {}
+
+    /**
+     * Returns the part of a batch from that offset on. An empty batch becomes a filler (M12): its transactional flag would
+     * open a transaction whose marker the source may have removed.
+     */
+    static ByteBuffer rebuilt(BatchHeader header, ByteBuffer batch, long from) throws IOException {
+        return header.count() == 0
+                ? BatchBuilder.fillers(from, header.nextOffset(), header.leaderEpoch())
+                : BatchBuilder.rest(batch, from);
+    }
 
     CopyRequest.Span span();
 

@@ -3,7 +3,6 @@ package io.tidemark.broker.api.records;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.CopiedBatches;
 import io.tidemark.broker.partition.traffic.CopyRequest;
-import io.tidemark.broker.storage.compaction.BatchBuilder;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.EndMarker;
 import io.tidemark.broker.storage.log.RecordCursor;
@@ -111,11 +110,8 @@ final class CopiedRow implements CopiedBatches {
             long from = Math.max(end, header.baseOffset());
             if (from < header.nextOffset()) {
                 ByteBuffer stored = bytes.slice(at, size);
-                if (header.count() == 0) {
-                    // Its transactional flag would open a transaction whose marker the source may have removed.
-                    stored = BatchBuilder.fillers(from, header.nextOffset(), header.leaderEpoch());
-                } else if (from > header.baseOffset()) {
-                    stored = BatchBuilder.rest(stored, from);
+                if (header.count() == 0 || from > header.baseOffset()) {
+                    stored = CopiedBatches.rebuilt(header, stored, from);
                 } else {
                     if (at == growsAt
                             && from == end
