@@ -146,7 +146,9 @@ final class Caretaker {
     private void act(ClusterImage image, List<Deletion> hidden) {
         int broker = chance.between(1, sim.profile().brokers());
         int draw = chance.between(0, 49);
-        if (draw < 5 && (sim.topics().size() < 6 || image.topic(TopicChanges.NAME) != null)) {
+        // Restores from backups add topics too.
+        int mostTopics = sim.backups() == null ? 6 : sim.transactions() == null ? 2 : 4;
+        if (draw < 5 && (sim.topics().size() < mostTopics || image.topic(TopicChanges.NAME) != null)) {
             sim.operator().changeTopic();
         } else if (draw < 11 && !hidden.isEmpty()) {
             restore(chance.of(hidden), chance.oneIn(3) ? LONGEST : TopicChanges.NAME, !chance.oneIn(4));

@@ -195,6 +195,9 @@ final class Checks implements Controllers.Observer {
                                 entry.cause().reason(),
                                 effective);
                 topics(imageBefore, after);
+                if (sim.backups() != null) {
+                    sim.backups().copies.applied(imageBefore, after);
+                }
                 if (effective) {
                     care.applied(imageBefore, after, entry);
                 }

@@ -119,8 +119,9 @@ final class ClientConnection {
         }
         waiting.arrives.run();
         peer.serve(loop, number, waiting.request, response -> {
+            AbstractResponse inMemory = SimLink.inMemory(response);
             if (answered) {
-                back(() -> answered(waiting, response));
+                back(() -> answered(waiting, inMemory));
             }
         });
     }

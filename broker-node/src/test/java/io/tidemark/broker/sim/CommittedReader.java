@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import org.apache.kafka.common.IsolationLevel;
@@ -75,7 +74,7 @@ final class CommittedReader {
                         .replicas()
                         .contains(broker))
                 .map(target -> sim.transactions().checks().scan(target.id()))
-                .filter(Objects::nonNull)
+                .filter(found -> found != null && !found.history.deleted())
                 .toList();
     }
 
@@ -84,7 +83,7 @@ final class CommittedReader {
         if (remaining != null) {
             while (!remaining.isEmpty() && (scan == null || offset >= scan.history.end())) {
                 scan = remaining.poll();
-                offset = 0;
+                offset = scan.history.copiedTo();
             }
             idle = scan == null || offset >= scan.history.end();
         } else {
@@ -94,6 +93,7 @@ final class CommittedReader {
                 scan = replicas.isEmpty() ? null : chance.of(replicas);
                 int end = scan == null ? 0 : (int) scan.history.end();
                 offset = chance.between(chance.oneIn(2) ? 0 : Math.max(0, end - 8), end);
+                offset = scan == null ? offset : Math.max(offset, scan.history.copiedTo());
             }
         }
         if (!idle) {
@@ -214,6 +214,7 @@ final class CommittedReader {
         }
         // Below the log start offset, the scan may be that of records which an unclean election has replaced.
         rest.removeIf(entry -> !scan.intact() && entry.firstOffset() < scan.highestStart());
+        rest.removeIf(entry -> entry.firstOffset() < scan.history.copiedTo());
         if (!rest.isEmpty()) {
             throw breach("aborted list", "gets " + rest + " up to " + to + ", which a scan does not find");
         }

@@ -81,6 +81,10 @@ final class CompactionChecks {
         }
     }
 
+    boolean hadIncompleteLeader() {
+        return forgivenBelow > 0;
+    }
+
     void incompleteLeader(long logEnd) {
         forgivenBelow = Math.max(forgivenBelow, logEnd);
     }

@@ -121,6 +121,11 @@ final class Convergence {
     }
 
     private void checkLogs(PartitionState state) {
+        PartitionHistory history = sim.checks().history(state.id());
+        if (history.deleted()) {
+            // An unclean election has lost copied records.
+            return;
+        }
         long start = 0;
         for (int id : state.replicas()) {
             start = Math.max(start, host(id, state).replica().logStart());
@@ -137,9 +142,11 @@ final class Convergence {
                 throw new Violation("logs equal", "broker " + id + " " + state + ": " + batches + " / " + first);
             }
             first = batches;
+            if (history.isCopy()) {
+                sim.backups().copies.checkAtRest(sim.machine(id), host, history);
+            }
             if (sim.compacts(host.name().topic())) {
-                CompactionChecks.Gone gone =
-                        sim.checks().history(state.id()).compaction.check(sim.machine(id), host);
+                CompactionChecks.Gone gone = history.compaction.check(sim.machine(id), host);
                 sim.compactedAway += gone.records();
                 sim.purged += gone.tombstonesAndMarkers();
             }

@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.core.cut.Notes;
 import io.tidemark.broker.core.transaction.Marker;
 import io.tidemark.broker.core.transaction.OffsetCommitOrder;
 import io.tidemark.broker.core.transaction.Producer;
@@ -12,18 +13,23 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.TransactionWrites;
 import io.tidemark.broker.partition.TransactionalWrite;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicState;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
@@ -49,6 +55,11 @@ import org.apache.kafka.common.utils.Utils;
 final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers {
     static final String TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
     private static final short NEW_CLIENT_VERSION = 5;
+
+    /** A consumer group and a share group that have always read all exposed records. Only cuts ask for them. */
+    private static final String READER = "reader";
+
+    private static final String QUEUE = "queue";
 
     private interface Appender {
         void append(TransactionWrites writes, ClientBatch batch, int leaderEpoch);
@@ -143,6 +154,41 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
         } else {
             shard.add(new Write(shard, records.buffer(), appender, then));
         }
+    }
+
+    static boolean isReader(String group) {
+        return group.equals(READER) || group.equals(QUEUE);
+    }
+
+    /** W4: reads the offsets for a cut. Each has the true number as its metadata, because a cut may lower offsets. */
+    CompletableFuture<Notes.Groups> read(boolean share) {
+        return CompletableFuture.supplyAsync(
+                () -> shard == null || !shard.serves
+                        ? Notes.Groups.NONE
+                        : new Notes.Groups(Map.of(0, shard.epoch), offsets(share)),
+                process.pool(5_000));
+    }
+
+    private List<Cut.GroupOffsets> offsets(boolean share) {
+        List<Cut.GroupOffsets> offsets = new ArrayList<>();
+        for (TopicState topic : process.image().topics().values()) {
+            List<Cut.Offset> ends = new ArrayList<>();
+            for (PartitionState state : topic.partitions()) {
+                long end = sim.checks().history(state.id()).end();
+                ends.add(new Cut.Offset(state.id().partition(), end, -1, String.valueOf(end)));
+            }
+            offsets.add(new Cut.GroupOffsets(share ? QUEUE : READER, share, topic.id(), ends));
+        }
+        Map<String, Integer> committed = new TreeMap<>();
+        for (TransactionScan.Span span :
+                sim.transactions().checks().scan(shard.id).spans()) {
+            if (!share && span.committed && span.marker < shard.highWatermark) {
+                committed.put(span.owner.id, span.owner.number);
+            }
+        }
+        committed.forEach((group, number) -> offsets.add(new Cut.GroupOffsets(
+                group, false, sim.topic().id(), List.of(new Cut.Offset(0, 0, -1, number.toString())))));
+        return offsets;
     }
 
     /** T5.4: returns the committed offset of each group, from the files of one replica. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.apache.kafka.common.internals.Topic;
 
 /** Reads the batches of one log directly from its files, without the broker's code for logs, and remembers them. */
 final class LogContent {
@@ -14,6 +15,10 @@ final class LogContent {
 
     private final Machine machine;
     final PartitionHost host;
+    private final PartitionHistory history;
+
+    /** True if backups will be compared with the records. */
+    private final boolean keepsRecords;
 
     /** Null unless the log is compacted. */
     private final CompactionChecks compaction;
@@ -32,7 +37,10 @@ final class LogContent {
                 sim.transactions() == null ? null : sim.transactions().checks().scan(host);
         this.machine = machine;
         this.host = host;
-        this.end = host.replica().logStart();
+        this.history = sim.checks().history(host.id());
+        this.keepsRecords =
+                sim.backups() != null && !Topic.isInternal(host.name().topic());
+        this.end = Math.max(host.replica().logStart(), history.copiedTo());
     }
 
     long end() {
@@ -81,6 +89,9 @@ final class LogContent {
                     if (original.next() > end) {
                         batches.put(original.base(), original);
                         news.add(original);
+                        if (keepsRecords) {
+                            history.stored(original, file.slice(position, header.sizeInBytes()));
+                        }
                         if (transactions != null) {
                             transactions.stored(machine.id(), original, file.slice(position, header.sizeInBytes()));
                         }

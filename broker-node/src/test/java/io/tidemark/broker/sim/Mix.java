@@ -1,5 +1,7 @@
 package io.tidemark.broker.sim;
 
+import java.util.List;
+
 /**
  * The features that a seed from {@link #FIRST_SEED} on combines. Each is drawn independently of the others, whereas the
  * ranges below have fixed combinations.
@@ -24,18 +26,30 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
     /** From this seed on, these disks are small and of unequal size, and fill up ({@link Fill}). */
     static final long FILLING_FROM = 11_000_000_000L;
 
+    /** From this seed on, an operator backs up and restores ({@link BackupWork}) in the clusters of all these ranges. */
+    static final long BACKUPS_FROM = 12_000_000_000L;
+
+    /** The seeds with backups take turns in these ranges. Only those with a caretaker restore topics. */
+    private static final List<Long> UNDER_BACKUPS =
+            List.of(TENDED_FROM, DISKS_FROM, FIRST_SEED, TENDED_FROM, FILLING_FROM, SETTLED_FROM, TENDED_FROM);
+
+    /** Returns the seed itself or, for one with backups, the first seed of the range whose features it draws. */
+    static long range(long seed) {
+        return seed < BACKUPS_FROM ? seed : UNDER_BACKUPS.get((int) ((seed - BACKUPS_FROM) % UNDER_BACKUPS.size()));
+    }
+
     /** Returns null for the seeds below {@link #FIRST_SEED}. */
     static Mix of(long seed) {
         if (seed < FIRST_SEED) {
             return null;
         }
         Chance chance = new Chance(seed * 0xD1B54A32D192ED03L).fork();
-        if (seed >= TENDED_FROM) {
+        if (range(seed) >= TENDED_FROM) {
             return seed < DISKS_FROM && chance.oneIn(8)
                     ? new Mix(false, false, true, false, true)
                     : new Mix(chance.oneIn(6), chance.oneIn(2), chance.oneIn(2), false, false);
         }
-        if (seed < SETTLED_FROM) {
+        if (range(seed) < SETTLED_FROM) {
             return new Mix(chance.oneIn(2), chance.oneIn(2), chance.oneIn(2), chance.oneIn(2), false);
         }
         return chance.oneIn(4)

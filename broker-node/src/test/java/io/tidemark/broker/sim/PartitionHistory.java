@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,6 +57,13 @@ final class PartitionHistory {
     /** Producers that send a batch only after the one before was exposed. */
     private final Set<Long> lossless = new HashSet<>();
 
+    /** The records of each batch as it was written; empty unless the seed has backups. */
+    private final Map<Batch, List<StoredRecord>> records = new HashMap<>();
+
+    /** The records of the backup with which the log begins; null unless a restore has created the partition. */
+    private List<StoredRecord> copied;
+
+    private long copiedTo;
     private long end;
     private PartitionState state;
 
@@ -75,6 +83,34 @@ final class PartitionHistory {
 
     PartitionHistory(PartitionId id) {
         this.id = id;
+    }
+
+    /** Records that a restore fills the log up to that offset. The history has batches only from there on. */
+    void beginAsCopy(List<StoredRecord> ofBackup, long to) {
+        copied = ofBackup;
+        copiedTo = to;
+        end = to;
+    }
+
+    boolean isCopy() {
+        return copied != null;
+    }
+
+    /** Returns 0 unless a restore has created the partition. */
+    long copiedTo() {
+        return copiedTo;
+    }
+
+    /** Receives each batch of each replica. The first to have a batch is its leader, so compaction has not seen it. */
+    void stored(Batch batch, ByteBuffer bytes) {
+        records.computeIfAbsent(batch, first -> StoredRecord.of(bytes));
+    }
+
+    /** Returns the copied and the exposed records in [from, to), as they were written. */
+    List<StoredRecord> records(long from, long to) {
+        List<StoredRecord> all = new ArrayList<>(isCopy() ? copied : List.of());
+        exposed.headMap(to).values().forEach(batch -> all.addAll(records.get(batch)));
+        return StoredRecord.within(all, from, to);
     }
 
     void lossless(long producer) {

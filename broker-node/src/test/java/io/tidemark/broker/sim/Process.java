@@ -88,6 +88,9 @@ public final class Process {
     /** Null unless the seed has transactions. */
     private SimCoordinators coordinators;
 
+    /** Null unless the seed has backups. */
+    private SimCuts cuts;
+
     private long connections;
     private List<OpenedLog> recovered;
     private long previousEpoch;
@@ -135,6 +138,10 @@ public final class Process {
 
     SimDrives drives() {
         return drives;
+    }
+
+    SimCuts cuts() {
+        return cuts;
     }
 
     boolean alive() {
@@ -365,6 +372,12 @@ public final class Process {
         if (sim.transactions() != null) {
             coordinators = new SimCoordinators(sim, this, partitions, quorum, chance.fork());
             handlers.putAll(coordinators.handlers());
+        }
+        if (sim.backups() != null) {
+            SimCoordinators asked = coordinators != null
+                    ? coordinators
+                    : new SimCoordinators(sim, this, partitions, quorum, chance.fork());
+            cuts = new SimCuts(sim, this, asked.localCuts(), quorum, chance.fork());
         }
         if (drives != null) {
             drives.keep(quorum, partitions, chance);

@@ -117,18 +117,17 @@ record Profile(
 
     /** Returns this profile with two partitions and one slow producer each, which leaves the time to transactions. */
     Profile smaller() {
+        return withTwoPartitions(4 * thinkMicros);
+    }
+
+    /** Returns this profile with two partitions and one producer each, at the same pace. */
+    Profile withTwoPartitions() {
+        return withTwoPartitions(thinkMicros);
+    }
+
+    private Profile withTwoPartitions(long pauseMicros) {
         return new Profile(
-                brokers,
-                2,
-                minIsr,
-                lagTimeMaxMs,
-                log,
-                slowestSyncMicros,
-                1,
-                4 * thinkMicros,
-                faultMicros,
-                loops,
-                faults);
+                brokers, 2, minIsr, lagTimeMaxMs, log, slowestSyncMicros, 1, pauseMicros, faultMicros, loops, faults);
     }
 
     Profile withSpareBroker() {

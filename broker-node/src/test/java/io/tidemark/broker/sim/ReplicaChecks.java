@@ -94,6 +94,11 @@ final class ReplicaChecks {
                 && state.partitionEpoch() < before.state().partitionEpoch()) {
             throw new Violation("I6", describe(process, host) + " after " + before.state());
         }
+        if (history.isCopy() && !sim.backups().copies.isFilled(process.machine(), host, history)) {
+            known.remove(new Place(process.id(), host.id()));
+            history.compaction.settles(process.id(), host, history);
+            return;
+        }
         Known replicaKnown = content(process, host, replica, history);
         if (state != null && replica.leads()) {
             leads(process, host, replica, replicaKnown, history, before);
@@ -191,13 +196,15 @@ final class ReplicaChecks {
             one.ledIn = earlier.ledIn;
             one.ledSince = earlier.ledSince;
         }
-        one.exposedTo = replica.logStart();
+        one.exposedTo = one.content.end();
         return one;
     }
 
     /** R5.34: after a recovery or truncation, every batch that the producer state names is in the log. */
-    private static void remembered(long producer, ProducerState.Batch batch, PartitionHost host, Known one) {
-        if (batch.firstOffset() < host.replica().logStart() || batch.lastOffset() >= one.content.end()) {
+    private void remembered(long producer, ProducerState.Batch batch, PartitionHost host, Known one) {
+        long first =
+                Math.max(host.replica().logStart(), checks.history(host.id()).copiedTo());
+        if (batch.firstOffset() < first || batch.lastOffset() >= one.content.end()) {
             return;
         }
         PartitionHistory.Batch there = one.content.at(batch.firstOffset());
@@ -289,7 +296,9 @@ final class ReplicaChecks {
     /** Returns the offset up to which a log that begins at {@code logStart} has the exposed batches. */
     private static long common(Known one, long logStart, PartitionHistory history) {
         PartitionHistory.Batch across = history.exposedAcross(logStart);
-        long common = across != null && across.equals(one.content.at(across.base())) ? across.next() : logStart;
+        long common = across != null && across.equals(one.content.at(across.base()))
+                ? across.next()
+                : Math.max(logStart, history.copiedTo());
         for (PartitionHistory.Batch batch : history.exposed(common, Long.MAX_VALUE)) {
             if (!batch.equals(one.content.at(batch.base()))) {
                 break;

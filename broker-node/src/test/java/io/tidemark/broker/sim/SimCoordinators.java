@@ -3,11 +3,13 @@ package io.tidemark.broker.sim;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.transactions.TransactionApis;
 import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.coordinator.cut.LocalCuts;
 import io.tidemark.broker.coordinator.transaction.CoordinatorHost;
 import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.coordinator.transaction.Transactions;
+import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.metadata.ClusterImage;
@@ -30,7 +32,9 @@ final class SimCoordinators {
         this.context = new TransactionContext(
                 process.id(),
                 SimCall.LISTENER,
-                sim.transactions().profile().settings(),
+                sim.transactions() == null
+                        ? TransactionSettings.DEFAULTS
+                        : sim.transactions().profile().settings(),
                 LOAD_BYTES,
                 process::image,
                 partitions,
@@ -62,5 +66,9 @@ final class SimCoordinators {
 
     Collection<CoordinatorHost> on(PartitionLoop loop) {
         return transactions.on(loop);
+    }
+
+    LocalCuts localCuts() {
+        return new LocalCuts(context.brokerId(), context.image(), context.partitions(), transactions, groups::read);
     }
 }

@@ -61,12 +61,16 @@ public final class SimMain {
         long unnoticed = 0;
         TransactionTally transactions = new TransactionTally();
         Multiset<String> care = TreeMultiset.create();
+        Multiset<String> backups = TreeMultiset.create();
         List<Long> failed = new ArrayList<>();
         for (long seed = first; minutes > 0 ? minutes(start) < minutes : done < count; seed++) {
             Simulation simulation = errors.watch(seed);
             Simulation.Outcome outcome = simulation.run(lastEvents);
             transactions.add(simulation);
             care.addAll(simulation.checks().care.seen);
+            if (simulation.backups() != null) {
+                backups.addAll(simulation.backups().seen);
+            }
             done++;
             restored += simulation.checks().restores().restored;
             gaveWay += simulation.checks().restores().gaveWay;
@@ -103,6 +107,9 @@ public final class SimMain {
         transactions.lines().forEach(System.out::println);
         if (!care.isEmpty()) {
             System.out.println("moves and undo: " + care);
+        }
+        if (!backups.isEmpty()) {
+            System.out.println("backups: " + backups);
         }
         if (restored > 0) {
             System.out.printf(

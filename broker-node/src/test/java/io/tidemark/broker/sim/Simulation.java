@@ -25,6 +25,7 @@ final class Simulation {
     private static final long BRIEF_HEAL_AT = 11 * SECOND;
     private static final long PLOT_HEAL_AT = 17 * SECOND;
     private static final long MIX_HEAL_AT = 30 * SECOND;
+    private static final long BACKUPS_HEAL_AT = 18 * SECOND;
     /** Longer than a message can be late. */
     private static final long WRITE_AFTER_HEAL = 4 * SECOND;
 
@@ -103,6 +104,9 @@ final class Simulation {
 
     private final long seed;
 
+    /** A seed of the range whose features this one has. */
+    private final long range;
+
     /** The time from which the brokers settle their logs, as after the metadata level was raised. */
     private final long settlesFrom;
 
@@ -123,6 +127,9 @@ final class Simulation {
     private final Operator operator;
     /** Null unless the seed has transactions. */
     private final TransactionalWork transactions;
+
+    /** Null unless the seed has backups. */
+    private final BackupWork backups;
 
     private final long healAt;
     private final List<Producer> producers = new ArrayList<>();
@@ -149,11 +156,14 @@ final class Simulation {
 
     private Simulation(long seed, Trial trial, UnaryOperator<Profile> change) {
         this.seed = seed;
+        this.range = Mix.range(seed);
+        boolean backsUp = seed >= Mix.BACKUPS_FROM;
         this.mix = Mix.of(seed);
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
         Plot plot = Plot.ofSeed(seed);
-        this.healAt = mix != null ? MIX_HEAL_AT : plot != null ? PLOT_HEAL_AT : brief() ? BRIEF_HEAL_AT : HEAL_AT;
+        long mixHealAt = backsUp ? BACKUPS_HEAL_AT : MIX_HEAL_AT;
+        this.healAt = mix != null ? mixHealAt : plot != null ? PLOT_HEAL_AT : brief() ? BRIEF_HEAL_AT : HEAL_AT;
         this.transactions = seed < TRANSACTIONS_FROM || (mix != null && !mix.transactions())
                 ? null
                 : new TransactionalWork(
@@ -166,17 +176,20 @@ final class Simulation {
         Profile drawn = Profile.of(chance.fork(), compacts() || decays(), deleteRetentionMs);
         if (mix != null) {
             drawn = mix.adapt(tended() ? drawn.withSpareBroker() : drawn, chance.fork());
+            drawn = backsUp ? drawn.withTwoPartitions() : drawn;
         } else {
             drawn = slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn;
         }
         this.profile = change.apply(plot == null ? drawn : drawn.quiet().withMinIsr(2));
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
-        this.controllers = new Controllers(queue, trace, chance.fork(), checks, MetadataLevel.DISKS);
+        this.controllers = new Controllers(
+                queue, trace, chance.fork(), checks, backsUp ? MetadataLevel.BACKUPS : MetadataLevel.DISKS);
         for (int id = 1; id <= profile.brokers(); id++) {
             machines.add(new Machine(this, id, chance.fork()));
         }
         this.operator = new Operator(this, chance.fork());
+        this.backups = backsUp ? new BackupWork(this, chance.fork()) : null;
     }
 
     EventQueue queue() {
@@ -200,6 +213,16 @@ final class Simulation {
         return transactions;
     }
 
+    /** Returns null unless the seed has backups. */
+    BackupWork backups() {
+        return backups;
+    }
+
+    /** Returns the time from which no late message of a fault can arrive any more. */
+    long calmFrom() {
+        return healAt + WRITE_AFTER_HEAL;
+    }
+
     long wallMs() {
         return WALL_START_MS + queue.now() / 1000;
     }
@@ -208,9 +231,11 @@ final class Simulation {
         return seed % 1_000_000_000 >= LATE_EPOCHS_FROM;
     }
 
-    /** True for the short runs with transactions, which leave the checks of fetches (I14) to the other seeds. */
+    /** True for the short runs with transactions or backups, which leave the checks of fetches (I14) to the other seeds. */
     boolean brief() {
-        return seed >= TRANSACTIONS_FROM && seed < MIXED_FROM || (seed >= Plot.FIRST_SEED && mix == null);
+        return seed >= TRANSACTIONS_FROM && seed < MIXED_FROM
+                || (seed >= Plot.FIRST_SEED && mix == null)
+                || seed >= Mix.BACKUPS_FROM;
     }
 
     boolean compacts(String topic) {
@@ -245,15 +270,15 @@ final class Simulation {
     }
 
     boolean fillsDisks() {
-        return seed >= Mix.FILLING_FROM;
+        return range >= Mix.FILLING_FROM;
     }
 
     boolean hasDisks() {
-        return seed >= Mix.DISKS_FROM;
+        return range >= Mix.DISKS_FROM;
     }
 
     boolean tended() {
-        return seed >= Mix.TENDED_FROM;
+        return range >= Mix.TENDED_FROM;
     }
 
     boolean faultsGoOn() {
@@ -324,6 +349,10 @@ final class Simulation {
             breach = checks.breach();
         } catch (RuntimeException e) {
             breach = checks.breach() != null ? checks.breach() : e;
+        } finally {
+            if (backups != null) {
+                backups.end();
+            }
         }
         int losses = checks.histories().values().stream()
                 .mapToInt(PartitionHistory::losses)
@@ -375,9 +404,12 @@ final class Simulation {
         if (restoresSnapshots()) {
             new Snapshots(this, chance.fork(), operator.atlas()).next();
         }
+        if (backups != null) {
+            backups.begin();
+        }
         until(healAt);
         operator.heal();
-        until(healAt + WRITE_AFTER_HEAL);
+        until(calmFrom());
         writing = false;
         producers.forEach(Producer::stop);
         consumers.forEach(Consumer::stop);
@@ -407,7 +439,7 @@ final class Simulation {
     }
 
     /** Returns the processes of all brokers, with null for each that is down. */
-    private List<Process> processes() {
+    List<Process> processes() {
         return machines.stream().map(Machine::process).collect(Collectors.toList());
     }
 
@@ -431,6 +463,10 @@ final class Simulation {
                 producers.add(producer);
                 producer.start();
             }
+            if (checks.history(id).isCopy()) {
+                // A consumer judges each batch by the history, which has no batches for copied records.
+                continue;
+            }
             Consumer consumer = new Consumer(this, nextClient++, topic.name(), id, chance.fork());
             consumers.add(consumer);
             consumer.start();
@@ -446,6 +482,8 @@ final class Simulation {
                 missing = "a producer waits";
             } else if (!consumers.stream().allMatch(Consumer::idle)) {
                 missing = "a consumer waits";
+            } else if (backups != null && backups.unfinished() != null) {
+                missing = backups.unfinished();
             } else {
                 missing = convergence.missing();
             }

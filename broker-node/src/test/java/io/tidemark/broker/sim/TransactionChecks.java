@@ -199,9 +199,15 @@ final class TransactionChecks {
                 throw new Violation("outcome stands", scan.name + " has " + span + ", against the decision");
             }
             run.markedIn.add(marker.coordinatorEpoch());
-        } else if (!states.decided(batch.producer(), scan.history.id(), marker.commit())) {
+        } else if (!mayEndCopiedRecords(scan, marker)
+                && !states.decided(batch.producer(), scan.history.id(), marker.commit())) {
             throw new Violation("own marker", scan.name + " has " + marker + " of no transaction: " + batch);
         }
+    }
+
+    /** M23: a leader aborts the transactions that were open in a backup, without their coordinator. */
+    private static boolean mayEndCopiedRecords(TransactionScan scan, BatchContent.End marker) {
+        return !marker.commit() && scan.history.isCopy();
     }
 
     /** T0.4, TX18: a transaction is complete only when all its markers are replicated. */
@@ -226,7 +232,7 @@ final class TransactionChecks {
         }
         Stability now = new Stability(host.replica().logStart(), host.highWatermark(), host.stableOffset());
         TransactionScan scan = scan(host);
-        scan.startsAt(now.logStart());
+        scan.startsAt(Math.max(now.logStart(), scan.history.copiedTo()));
         scan.purgedTo(host.log().cleaned().settlement().purgedTo());
         long most = now.highWatermark();
         long least = 0;

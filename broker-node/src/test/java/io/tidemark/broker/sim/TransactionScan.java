@@ -185,7 +185,10 @@ final class TransactionScan {
 
     private boolean isPredecessor(PartitionId other) {
         TransactionScan earlier = checks.scan(other);
-        return earlier != null && earlier != this && earlier.name.equals(name);
+        // The scan of a restored partition has its hidden name.
+        return earlier != null
+                && earlier != this
+                && (earlier.name.equals(name) || history.isCopy() || earlier.history.isCopy());
     }
 
     /** True unless the topic was deleted, an unclean election has lost records, or a stray batch has arrived. */
