@@ -3,7 +3,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -21,6 +21,10 @@ final class OnePlatform {
     private static final Map<String, String> PROCESSORS =
             Map.of("amd64", "x86_64|amd64|linux64", "x86_64", "x86_64|amd64", "aarch64", "aarch_?64|arm64");
 
+    /** Similar classes compress better side by side. The manifest and signatures stay in front, in their order. */
+    private static final Comparator<ZipEntry> ORDER =
+            Comparator.comparing(entry -> entry.getName().startsWith("META-INF/") ? "" : entry.getName());
+
     private OnePlatform() {}
 
     public static void main(String[] jars) throws IOException {
@@ -28,7 +32,7 @@ final class OnePlatform {
             Path smaller = Path.of(jar + ".new");
             try (ZipFile in = new ZipFile(jar);
                     ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(smaller)))) {
-                for (ZipEntry entry : Collections.list(in.entries())) {
+                for (ZipEntry entry : in.stream().sorted(ORDER).toList()) {
                     if (isNeeded(entry.getName().toLowerCase(Locale.ROOT))) {
                         ZipEntry stored = new ZipEntry(entry);
                         stored.setMethod(ZipEntry.STORED);

@@ -52,7 +52,9 @@ add_runtime() {
   [[ -n $from ]] || die "--runtime needs a JDK with jlink; name one with --jdk"
   echo "linking a runtime from $from" >&2
   "$from/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$(IFS=, && echo "${MODULES[*]}")" --no-header-files \
-    --no-man-pages --output "$top/runtime" >&2
+    --no-man-pages --strip-java-debug-attributes --output "$top/runtime" >&2
+  # Log4j needs only the beans of java.desktop, and none of its windows, fonts, pictures or sound.
+  rm -f "$top"/runtime/lib/lib{awt_xawt,fontmanager,freetype,javajpeg,jawt,jsound,lcms,mlib_image,splashscreen}.so
   "$top/runtime/bin/java" -Xshare:dump >/dev/null
   echo "removing the native libraries of other platforms" >&2
   rm -f "$top"/lib/{annotations,error_prone_annotations,j2objc-annotations,jspecify,jsr305,listenablefuture}-[0-9]*.jar
