@@ -75,6 +75,9 @@ export const RoleLegend = ({ more }) =>
 export const partitionLink = ({ topic, partition }) =>
   h("a", { href: link(["topics", topic, "partitions", partition]) }, `${topic}-${partition}`);
 
+/** Backups run outside the cluster, so no page can explain their warnings. */
+const hasPage = (line) => !line.text.includes("'tidemark backup ");
+
 function causeOf({ topic, partition, broker }) {
   if (topic) {
     return link(["topics", topic, ...(partition == null ? ["settings"] : ["partitions", partition])]);
@@ -95,7 +98,7 @@ export function Problems({ lines, linked }) {
           "li",
           { class: line.severe ? "bad" : "warn" },
           h("span", null, line.text),
-          linked && h("a", { href: causeOf(line) }, "Why"),
+          linked && hasPage(line) && h("a", { href: causeOf(line) }, "Why"),
         ),
       ),
       shown !== lines &&
