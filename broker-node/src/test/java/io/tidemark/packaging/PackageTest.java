@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.TestSoftware;
 import io.tidemark.broker.app.ProcessCluster;
+import io.tidemark.store.S3Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,5 +27,14 @@ class PackageTest {
                 "unpacked.sh",
                 tarball,
                 Files.write(folder.resolve("free.conf"), ProcessCluster.onFreePorts()));
+
+        // The launcher finds the jars for S3, and the runtime has their modules.
+        try (S3Server server = S3Server.s3Proxy(folder)) {
+            Map<String, String> environment = server.environment();
+            environment.put("TIDEMARK_CLASSPATH", "");
+            List<String> list = List.of(folder.resolve("path/tidemark").toString(), "backup", "list", "s3://mistyped");
+            assertThat(ProcessCluster.run(list, environment, folder, 120).output())
+                    .contains("NoSuchBucket");
+        }
     }
 }
