@@ -26,8 +26,9 @@ class UserPagesTest {
     /** The pages for users outside docs/. */
     private static final List<String> AT_THE_ROOT = List.of("README.md", "PERFORMANCE.md");
 
-    private static final Pattern RULE_OR_TEST =
-            Pattern.compile("\\b([RGTU]\\d+\\.\\d+|(TX|[BIKSX])\\d{1,2}|[A-Z]\\w+Test|io\\.tidemark\\.[\\w.]+)\\b");
+    /** On these pages S3 means the storage service, and not the scenario. */
+    private static final Pattern RULE_OR_TEST = Pattern.compile(
+            "\\b(?!S3\\b)([RGTU]\\d+\\.\\d+|(TX|[BIKSX])\\d{1,2}|[A-Z]\\w+Test|io\\.tidemark\\.[\\w.]+)\\b");
     /** Class names of one word are left out, because they are ordinary words too. */
     private static final Pattern CAMEL_CASE = Pattern.compile("\\b([A-Z][a-z]+){2,}\\b");
 
