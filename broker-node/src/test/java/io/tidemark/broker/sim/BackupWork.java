@@ -13,14 +13,12 @@ import io.tidemark.backup.restore.Source;
 import io.tidemark.backup.upkeep.Pruner;
 import io.tidemark.backup.upkeep.Verifier;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
@@ -43,6 +41,7 @@ final class BackupWork {
     final List<ToolProcess> processes = new ArrayList<>();
     final KeptBackups kept = new KeptBackups(this);
     final CopiedTopicChecks copies;
+    final BackupPlots plots;
     final Sizes sizes;
     private final Simulation sim;
     private final Chance chance;
@@ -61,6 +60,7 @@ final class BackupWork {
         this.chance = chance;
         this.copies = new CopiedTopicChecks(sim);
         this.quorum = new QuorumClient(sim, ToolPorts.NODE, () -> true);
+        this.plots = new BackupPlots(sim, chance.fork(), quorum);
         this.storeTroubleOneIn = chance.of(List.of(30, 100, 500));
         this.longestPauseMicros = chance.of(List.of(SECOND, 3 * SECOND, 8 * SECOND));
         this.sizes = new Sizes(
@@ -84,6 +84,9 @@ final class BackupWork {
             for (int broker = 1; broker <= sim.profile().brokers(); broker++) {
                 sim.network().trouble(ToolPorts.NODE, broker, chance.between(8, 40));
             }
+        }
+        if (!sim.restoresSnapshots() && !sim.decays() && chance.oneIn(6)) {
+            plots.electLaggardLater();
         }
         createLater();
         pruneLater();
@@ -213,27 +216,6 @@ final class BackupWork {
                 done -> finished = done);
     }
 
-    /** Moves a partition away from its leader, which hears nothing of that for a while. Returns false if it cannot. */
-    boolean deposeUnnoticed() {
-        PartitionState state = chance.of(sim.topic().partitions());
-        List<Integer> others = IntStream.rangeClosed(1, sim.profile().brokers())
-                .filter(broker -> broker != state.leader())
-                .limit(3)
-                .boxed()
-                .toList();
-        if (!state.hasLeader() || others.size() < 3 || !sim.operator().atlas().mayReassign()) {
-            return false;
-        }
-        Process leader = sim.machine(state.leader()).process();
-        if (leader != null) {
-            sim.queue().after(chance.between(10_000, 40_000), () -> leader.feedLag(5 * SECOND));
-            sim.queue().after(SECOND, () -> leader.feedLag(0));
-        }
-        quorum.submit(new QuorumCommand.AlterReassignments(
-                List.of(new QuorumCommand.Reassignment(state.id(), others)), false, "operator"));
-        return true;
-    }
-
     // ---- restores ----
 
     /** Purges what abandoned restores and late orders have left, and begins the next restore. */
@@ -266,13 +248,8 @@ final class BackupWork {
 
     private void restoreUntilDone(String name) {
         CopiedTopicChecks.Origin origin = copies.origins.get(restoring);
-        if (sim.faultsGoOn() && chance.oneIn(3)) {
-            Machine machine = sim.machine(chance.between(1, sim.profile().brokers()));
-            sim.queue().after(chance.between(100_000, 500_000), () -> {
-                if (sim.faultsGoOn()) {
-                    sim.operator().loseAndReturn(machine, chance.oneIn(2));
-                }
-            });
+        if (chance.oneIn(3)) {
+            plots.losePowerSoon();
         }
         start("restore", (ports, backups) -> restore(ports, backups, origin, name), done -> {
             if (done || !kept.byId.containsKey(origin.backup().id())) {

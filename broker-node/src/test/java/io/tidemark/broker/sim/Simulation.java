@@ -285,6 +285,15 @@ final class Simulation {
         return queue.now() < healAt;
     }
 
+    /** Takes a step of a fault after that time, unless the final repair has come first. */
+    void faultAfter(long micros, Runnable step) {
+        queue.after(micros, () -> {
+            if (faultsGoOn()) {
+                step.run();
+            }
+        });
+    }
+
     Profile profile() {
         return profile;
     }

@@ -11,7 +11,7 @@ record Snapshots(Simulation sim, Chance chance, FaultAtlas atlas) {
     private static final long SECOND = 1_000_000;
 
     /** After this time the controllers have fenced a broker that is down. */
-    private static final long FENCED = Controllers.SESSION_MS * 1_000 + SECOND / 2;
+    static final long FENCED = Controllers.SESSION_MS * 1_000 + SECOND / 2;
 
     private enum Course {
         /** Only the restored broker is killed. */
@@ -23,7 +23,7 @@ record Snapshots(Simulation sim, Chance chance, FaultAtlas atlas) {
     }
 
     void next() {
-        in(chance.delay(SECOND / 2, 5 * SECOND), () -> {
+        sim.faultAfter(chance.delay(SECOND / 2, 5 * SECOND), () -> {
             Machine machine = chance.of(machines());
             if (!machine.up() || !machine.process().unfenced() || !atlas.mayRestore(machine.id())) {
                 next();
@@ -35,12 +35,12 @@ record Snapshots(Simulation sim, Chance chance, FaultAtlas atlas) {
             if (laggard != null) {
                 laggard.crash(Machine.Crash.PROCESS);
             }
-            in(chance.delay(SECOND / 10, 3 * SECOND) + (laggard == null ? 0 : FENCED), () -> {
+            sim.faultAfter(chance.delay(SECOND / 10, 3 * SECOND) + (laggard == null ? 0 : FENCED), () -> {
                 if (atlas.mayRestore(machine.id())) {
                     restore(machine, copy, course);
                 }
                 if (laggard != null) {
-                    in(FENCED + chance.delay(SECOND / 2, SECOND), laggard::start);
+                    sim.faultAfter(FENCED + chance.delay(SECOND / 2, SECOND), laggard::start);
                 }
                 next();
             });
@@ -58,23 +58,14 @@ record Snapshots(Simulation sim, Chance chance, FaultAtlas atlas) {
             return;
         }
         sim.controllers().changeLeader();
-        in(FENCED, machine::start);
+        sim.faultAfter(FENCED, machine::start);
         for (Machine other : others(machine)) {
             if (other.up()) {
                 other.crash(Machine.Crash.PROCESS);
                 long later = course == Course.FIRST ? SECOND / 2 : 3 * SECOND;
-                in(FENCED + later + chance.delay(0, 2 * SECOND), other::start);
+                sim.faultAfter(FENCED + later + chance.delay(0, 2 * SECOND), other::start);
             }
         }
-    }
-
-    /** The final repair starts all machines, so nothing is left to do after it. */
-    private void in(long micros, Runnable task) {
-        sim.queue().after(micros, () -> {
-            if (sim.faultsGoOn()) {
-                task.run();
-            }
-        });
     }
 
     private List<Machine> machines() {

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchResponse;
 
 /**
  * Gives one process of the backup tool its machine and its cluster. Fetches and copied batches reach the brokers' real
@@ -95,6 +96,9 @@ final class ToolPorts implements Host, Brokers, Source, Destination.Orders {
         connections
                 .compute(broker, (id, old) -> old != null && old.usable() ? old : new ClientConnection(sim, NODE, id))
                 .send(request.build(), () -> {}, response -> {
+                    if (response instanceof FetchResponse fetch) {
+                        count(fetch);
+                    }
                     arrived.add(
                             response == null
                                     ? () -> answer.completeExceptionally(new IOException("the connection has ended"))
@@ -102,6 +106,18 @@ final class ToolPorts implements Host, Brokers, Source, Destination.Orders {
                     sim.queue().after(0, process::wake);
                 });
         return answer;
+    }
+
+    private void count(FetchResponse fetch) {
+        fetch.data()
+                .responses()
+                .forEach(topic -> topic.partitions().forEach(row -> {
+                    if (FetchResponse.isDivergingEpoch(row)) {
+                        sim.backups().saw("copy diverges");
+                    } else if (row.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
+                        sim.backups().saw("copy out of range");
+                    }
+                }));
     }
 
     @Override
@@ -154,7 +170,8 @@ final class ToolPorts implements Host, Brokers, Source, Destination.Orders {
         if (run.cut != null) {
             sim.backups().saw("cut again");
         }
-        if (sim.faultsGoOn() && chance.oneIn(8) && sim.backups().deposeUnnoticed()) {
+        if (sim.faultsGoOn() && chance.oneIn(8)) {
+            sim.backups().plots.deposeUnnoticed();
             process.sleep(chance.between(200_000, 1_200_000));
         }
         Process broker = anyBroker();
