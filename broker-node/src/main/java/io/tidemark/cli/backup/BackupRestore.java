@@ -199,7 +199,13 @@ final class BackupRestore extends ClientCommand {
 
         Set<String> existing = cluster.topicNames(false);
         Set<String> replaced = new TreeSet<>(Sets.intersection(existing, sources.keySet()));
-        begun.stream().filter(Target::named).map(Target::name).forEach(replaced::remove);
+        List<String> named =
+                begun.stream().filter(Target::named).map(Target::name).toList();
+        named.forEach(replaced::remove);
+        if (!named.isEmpty()) {
+            warnings.add("an earlier run has restored " + some(named)
+                    + ", and what was written since stays; to undo that too, restore again with --replace");
+        }
         if (!replaced.isEmpty() && !replace) {
             throw new Failure("the cluster has " + some(replaced)
                     + " already; add --replace, or restore under another name with --topic and --as");
@@ -227,7 +233,7 @@ final class BackupRestore extends ClientCommand {
                 .filter(topic -> !checked.contains(topic.copy.name()))
                 .toList()));
         RestoredGroups groups = new RestoredGroups(cluster, destination, topics, warnings::add);
-        if (begun.stream().noneMatch(Target::named)) {
+        if (named.isEmpty()) {
             groups.check();
         }
         makeWay(unfinished.stream()

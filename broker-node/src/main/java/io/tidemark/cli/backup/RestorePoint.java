@@ -6,6 +6,7 @@ import com.google.common.collect.Streams;
 import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Catalog;
+import io.tidemark.backup.format.Listing;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.backup.restore.Source;
 import io.tidemark.cli.common.Failure;
@@ -59,9 +60,9 @@ final class RestorePoint {
         List<Source> sources(Backups backups, Catalog catalog, Predicate<String> names, Consumer<String> warnings)
                 throws IOException {
             Stream.of(backup, next)
-                    .filter(one -> one != null && !(one.complete() && one.atomic()))
-                    .forEach(one -> warnings.accept("the backup " + one.id() + " is " + BackupList.state(one) + ": "
-                            + String.join("; ", one.problems()) + "; --id chooses another"));
+                    .filter(one -> one != null && !one.atomic())
+                    .map(RestorePoint::flaws)
+                    .forEach(warnings);
             if (next == null) {
                 return Source.of(catalog, names);
             }
@@ -101,7 +102,10 @@ final class RestorePoint {
             Summary backup = Backups.find(all, id);
             return new Choice(backup, null, backup.timeMs());
         }
-        Summary backup = Streams.findLast(all.stream().filter(one -> one.timeMs() <= timeMs))
+        // The times come from the clocks of different brokers, so a later backup can have an earlier one.
+        Summary backup = all.stream()
+                .filter(one -> one.timeMs() <= timeMs)
+                .reduce((best, one) -> at == null || one.timeMs() >= best.timeMs() ? one : best)
                 .orElseThrow(() -> new Failure(
                         "no backup is as old as " + at + "; the oldest is of " + BackupList.time(all.get(0))));
         Summary next = Iterables.get(all, all.indexOf(backup) + 1, null);
@@ -113,7 +117,19 @@ final class RestorePoint {
         if (exact && next == null) {
             throw new Failure("--exact needs a backup from after " + at + ", and the newest is of "
                     + BackupList.time(backup) + "; create one first, or leave out --exact");
+        } else if (!exact && !backup.atomic()) {
+            throw new Failure(flaws(backup) + ". To restore it anyway, choose it with --id "
+                    + Listing.number(backup.id())
+                    + Streams.findLast(all.stream().limit(all.indexOf(backup)).filter(Summary::atomic))
+                            .map(whole -> "; --id " + Listing.number(whole.id()) + " is the complete one of "
+                                    + BackupList.time(whole))
+                            .orElse(""));
         }
         return exact ? new Choice(backup, next, timeMs) : new Choice(backup, null, backup.timeMs());
+    }
+
+    private static String flaws(Summary backup) {
+        return "the backup " + backup.id() + " is " + BackupList.state(backup) + ": "
+                + String.join("; ", backup.problems());
     }
 }

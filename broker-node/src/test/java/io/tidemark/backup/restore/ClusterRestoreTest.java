@@ -305,7 +305,8 @@ class ClusterRestoreTest {
                     .all()
                     .get();
             Shell admin = new Shell(secured.client(AuthorizedCluster.ADMIN));
-            assertThat(admin.run(0, restore).err()).contains("continues", "the group billing has moved");
+            assertThat(admin.run(0, restore).err())
+                    .contains("continues", "an earlier run has restored", "the group billing has moved");
             assertThat(admin.run(0, "group describe workers").out()).containsPattern("orders +0 +2");
             assertThat(new Shell(secured.client("shop")).records("orders")).isEqualTo(RECORDS.get("orders"));
         }

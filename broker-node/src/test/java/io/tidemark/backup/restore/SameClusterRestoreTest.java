@@ -34,12 +34,16 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -196,6 +200,30 @@ class SameClusterRestoreTest {
         assertThat(shell.records("table-new")).isEqualTo(shell.records("table"));
         restore(0, "-t table --as table-old --id " + first);
         assertThat(shell.values("table-old")).containsExactly("1");
+    }
+
+    /** A missing timestamp ended the backup in itadventurer/kafka-backup 40. */
+    @Test
+    void recordWithoutATimestampKeepsNone() throws Exception {
+        create("timeless", 1);
+        try (var producer = new KafkaProducer<>(shell.client(), new StringSerializer(), new StringSerializer())) {
+            // The constructor refuses this value, which clients in other languages send.
+            producer.send(new ProducerRecord<String, String>("timeless", "a") {
+                        @Override
+                        public Long timestamp() {
+                            return -1L;
+                        }
+                    })
+                    .get();
+        }
+        backUp();
+        restore(0, "-t timeless --as timeless-again");
+        try (var consumer = clients.consumer(Map.of("auto.offset.reset", "earliest"))) {
+            consumer.assign(List.of(new TopicPartition("timeless-again", 0)));
+            assertThat(consumer.poll(PATIENCE))
+                    .extracting(ConsumerRecord::timestamp)
+                    .containsExactly(-1L);
+        }
     }
 
     /** Runs last, because every later backup would have these offsets. */
