@@ -15,6 +15,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
@@ -70,12 +71,13 @@ public final class BackupRun {
     private ClusterImage image;
     private long lastCatalogMs;
 
-    private BackupRun(Ports ports, Choices choices, String clusterId, WriterLock lock) throws IOException {
+    private BackupRun(Ports ports, Choices choices, String clusterId, LastBackup noted, WriterLock lock)
+            throws IOException {
         this.ports = ports;
         this.choices = choices;
         this.clusterId = clusterId;
         this.lock = lock;
-        lineage = new Lineage(ports.backups(), ports.host().randomName(), choices.sizes(), ports.notes());
+        lineage = new Lineage(ports.backups(), noted, ports.host().randomName(), choices.sizes(), ports.notes());
         copies = lineage.newestCopies();
         packs = new PackWriter(
                 ports.backups().store(),
@@ -100,7 +102,7 @@ public final class BackupRun {
         try (WriterLock lock = WriterLock.take(ports.backups().store(), ports.host(), ports.notes())) {
             // Another cluster's first backup may have ended during the wait for the lock.
             Lineage.requireOwn(ports.backups(), clusterId, image.historyId());
-            return new BackupRun(ports, choices, clusterId, lock).run(image);
+            return new BackupRun(ports, choices, clusterId, image.backups().last(), lock).run(image);
         }
     }
 
@@ -158,11 +160,12 @@ public final class BackupRun {
         return new Draft(image, copies, stale, cut);
     }
 
-    /** True if the cluster no longer has what the cut shows: a topic was deleted, or a log has changed. */
+    /** True if the cluster no longer has what the cut shows: a topic was deleted, even briefly, or a log has changed. */
     private boolean needsAnotherCut(Draft draft) {
         return draft.cut().ends().stream()
                 .map(Cut.End::id)
                 .anyMatch(id -> image.topic(id.topicId()) == null
+                        || (isWanted(image.topic(id.topicId())) && !copies.containsKey(id))
                         || (draft.stale().containsKey(id) && copies.get(id).arrived()));
     }
 
@@ -224,8 +227,7 @@ public final class BackupRun {
     /** Makes the copies those of the wanted partitions that pass the test. */
     private void include(Predicate<PartitionId> exists) {
         Set<PartitionId> wanted = image.topics().values().stream()
-                .filter(topic ->
-                        !Topic.isInternal(topic.name()) && !choices.excluded().test(topic.name()))
+                .filter(this::isWanted)
                 .flatMap(topic ->
                         topic.partitions().stream().map(PartitionState::id).takeWhile(exists))
                 .collect(Collectors.toSet());
@@ -234,6 +236,11 @@ public final class BackupRun {
                 id, key -> new PartitionCopy(id, Contents.Log.UNREAD, Pieces.NONE, choices.sizes())));
     }
 
+    private boolean isWanted(TopicState topic) {
+        return !Topic.isInternal(topic.name()) && !choices.excluded().test(topic.name());
+    }
+
+    /** Returns equal values for topics whose records expire alike. */
     private Object retention(TopicId id) {
         TopicState topic = image.topic(id);
         return topic == null

@@ -13,6 +13,7 @@ import io.tidemark.backup.format.Summary;
 import io.tidemark.backup.upkeep.WriterLock;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Quantities;
+import io.tidemark.model.metadata.LastBackup;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashSet;
@@ -23,13 +24,17 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The catalogs on which a run builds, and those that it adds (W3). It refuses a store that is not this cluster's, and
- * falls back to an older catalog if the newest is damaged.
+ * falls back to an older catalog if the newest is damaged, or unknown to the cluster.
  */
 final class Lineage {
+    /** A backup has the time of a broker, and the cluster's note of it at most that of the active controller. */
+    private static final long CLOCKS_DIFFER_MS = 60_000;
+
     /** The random part in the names of this run's files. */
     final String run;
 
@@ -43,16 +48,32 @@ final class Lineage {
     /** The newest readable catalog; null if there is none. */
     private Catalog newest;
 
-    /** The caller holds the lock. */
-    Lineage(Backups backups, String run, Sizes sizes, Consumer<String> notes) throws IOException {
+    /**
+     * The caller holds the lock.
+     *
+     * @param noted the last backup that the cluster was told of; may be null
+     */
+    Lineage(Backups backups, LastBackup noted, String run, Sizes sizes, Consumer<String> notes) throws IOException {
         this.backups = backups;
         this.run = run;
         this.sizes = sizes;
         this.notes = notes;
         Listing listing = backups.files();
         files = listing.catalogs();
-        newest = loadNewest(true);
-        lastBackup = newest == null || !newest.summary().partial() ? newest : loadNewest(false);
+        newest = loadNewest(any -> true);
+        Catalog last = newest == null || !newest.summary().partial() ? newest : loadNewest(one -> !one.partial());
+        long knownToMs = noted == null ? Long.MAX_VALUE : noted.timeMs() + CLOCKS_DIFFER_MS;
+        if (last != null && last.summary().timeMs() > knownToMs) {
+            // W6: a cluster that has returned to snapshots of its disks gives the same offsets and epochs to other
+            // records.
+            notes.accept(
+                    "warning: the cluster does not know the backup "
+                            + last.summary().id()
+                            + ", as after a return to snapshots of its disks or with a wrong clock; that backup's new records are copied again");
+            last = loadNewest(one -> !one.partial() && one.timeMs() <= knownToMs);
+            newest = last;
+        }
+        lastBackup = last;
         int lastPack = listing.lastPack();
         for (Catalog catalog :
                 Stream.of(lastBackup, newest).filter(Objects::nonNull).toList()) {
@@ -93,12 +114,12 @@ final class Lineage {
         }
     }
 
-    private Catalog loadNewest(boolean alsoPartial) throws IOException {
+    private Catalog loadNewest(Predicate<Summary> usable) throws IOException {
         // The catalogs that build on a damaged one fail with the same message.
         Set<String> damage = new HashSet<>();
         for (Map.Entry<String, String> file : files.descendingMap().entrySet()) {
             try {
-                if (alsoPartial || !backups.head(file.getValue()).summary().partial()) {
+                if (usable.test(backups.head(file.getValue()).summary())) {
                     return backups.load(file.getKey(), files, null);
                 }
             } catch (BackupException.Damaged e) {

@@ -1,5 +1,6 @@
 package io.tidemark.backup.create;
 
+import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Iterables;
 import io.tidemark.backup.format.Block;
 import io.tidemark.backup.format.Contents;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 
 /**
  * Decides what the backup of one partition keeps, drops and copies anew, as a follower does for its log (W6, W7). It has
@@ -27,6 +29,8 @@ import java.util.Optional;
 final class PartitionCopy {
     /** The leader's answer to a fetch at {@link #end}. */
     record Answer(int leaderEpoch, long logStart, long highWatermark, CompactedTo compacted, ByteBuffer batches) {}
+
+    private static final int JOINED_PIECES = 64;
 
     final PartitionId id;
 
@@ -44,6 +48,7 @@ final class PartitionCopy {
     /** The bytes of the leader's log when the run began; -1 if unknown. */
     private long logBytes = -1;
 
+    /** True from the first answer on: a run judges the size of its copy only once. */
     private boolean sizeCompared;
     /** Null in a pass that only catches up. */
     private Cut.End cut;
@@ -112,6 +117,8 @@ final class PartitionCopy {
         }
         if (mustBeginAnew(answer)) {
             restart(answer.logStart());
+        } else if (cut == null && !sizeCompared) {
+            dropSmallPieces(answer.compacted());
         }
         leaderEpoch = answer.leaderEpoch();
         sizeCompared = true;
@@ -130,6 +137,22 @@ final class PartitionCopy {
                 !sizeCompared && logBytes >= 0 && answer.compacted().completeFrom() > start;
         boolean wasteful = comparable && pieces.bytes() > Math.max(2 * logBytes, sizes.wasteBytes());
         return interrupted || wasteful;
+    }
+
+    /**
+     * W3: drops the last pieces if they are many and small, so that they are copied again as one. Otherwise a quiet topic
+     * would keep a piece and a file of every run. The first must grow eightfold, so no record is copied often.
+     */
+    private void dropSmallPieces(CompactedTo leader) {
+        Queue<Piece> last = EvictingQueue.create(JOINED_PIECES);
+        pieces.forEach(last::add);
+        long bytes = last.stream().mapToLong(Piece::length).sum();
+        if (last.size() == JOINED_PIECES
+                && bytes <= sizes.fetchBytes()
+                && bytes >= 8L * last.element().length()
+                && last.element().first() >= Math.max(completeFrom, leader.completeFrom())) {
+            truncate(last.element().first());
+        }
     }
 
     private void take(Answer answer) throws IOException {

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -58,6 +57,9 @@ public final class Backups {
             try {
                 found.add(head(file).summary());
             } catch (BackupException.Damaged e) {
+                if (!catalogs().containsValue(file)) {
+                    return list(damaged); // Another command has pruned meanwhile.
+                }
                 damaged.accept(e.getMessage());
             }
         }
@@ -100,10 +102,7 @@ public final class Backups {
         NavigableMap<Integer, String> runs = new TreeMap<>();
         String next = id;
         do {
-            if (!files.containsKey(next)) {
-                throw new BackupException.Damaged(Listing.CATALOGS + next + ".*", "is missing");
-            }
-            chain.addFirst(new CatalogFile(store, files.get(next)));
+            chain.addFirst(new CatalogFile(store, fileOf(next, files)));
             Head head = chain.getFirst().head();
             head.packs()
                     .forEach((run, numbers) ->
@@ -125,14 +124,12 @@ public final class Backups {
         return new Catalog(chain.getLast().head().summary(), chain.getLast().contents(pieces), pieces, runs, depth);
     }
 
-    /** Fails unless every pack of these partitions exists in its full length. Reads none of them. */
-    public void requirePacks(Catalog catalog, Predicate<PartitionId> partitions) throws IOException {
-        for (Map.Entry<PartitionId, Piece> missing : files().missing(catalog).entrySet()) {
-            if (partitions.test(missing.getKey())) {
-                throw new BackupException.Damaged(
-                        catalog.pack(missing.getValue().pack()), "is missing or too short");
-            }
+    /** Returns the file of a catalog that a backup needs. */
+    public static String fileOf(String id, Map<String, String> files) throws BackupException {
+        if (!files.containsKey(id)) {
+            throw new BackupException.Damaged(Listing.CATALOGS + id + ".*", "is missing");
         }
+        return files.get(id);
     }
 
     /** Opens a reader for the batches of a partition, from the one that has this offset on. */

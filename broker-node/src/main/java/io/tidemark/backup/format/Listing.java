@@ -1,6 +1,8 @@
 package io.tidemark.backup.format;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.tidemark.model.PartitionId;
 import io.tidemark.store.Store;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -101,12 +104,18 @@ public final class Listing {
         return strangers;
     }
 
-    /** Returns the first piece of each partition whose pack is missing or too short. */
-    public Map<PartitionId, Piece> missing(Catalog catalog) {
-        return missing(catalog.pieces(), catalog.runs());
+    /** Fails unless every pack of these partitions exists in its full length. */
+    public void requirePacks(Catalog catalog, Predicate<PartitionId> wanted) throws BackupException {
+        Piece lost = Iterables.getFirst(
+                missing(Maps.filterKeys(catalog.pieces(), wanted::test), catalog.runs())
+                        .values(),
+                null);
+        if (lost != null) {
+            throw new BackupException.Damaged(catalog.pack(lost.pack()), "is missing or too short");
+        }
     }
 
-    /** Does the same for pieces that are in no catalog yet. */
+    /** Returns the first piece of each partition whose pack is missing or too short. */
     public Map<PartitionId, Piece> missing(Map<PartitionId, Pieces> all, NavigableMap<Integer, String> runs) {
         Map<Integer, Long> sizes = new HashMap<>();
         Function<Integer, Long> size = number ->

@@ -4,11 +4,9 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.tidemark.backup.client.Meter;
-import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Listing;
-import io.tidemark.backup.format.Piece;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BackupOrder.NewCopy;
@@ -52,12 +50,7 @@ public record Restore(
                     .forEach(wanted::add);
         }
         for (Catalog catalog : catalogs) {
-            for (Map.Entry<PartitionId, Piece> missing : files.missing(catalog).entrySet()) {
-                if (wanted.contains(missing.getKey())) {
-                    throw new BackupException.Damaged(
-                            catalog.pack(missing.getValue().pack()), "is missing or too short");
-                }
-            }
+            files.requirePacks(catalog, wanted::contains);
         }
         begin(true);
     }

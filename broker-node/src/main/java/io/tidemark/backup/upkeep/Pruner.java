@@ -1,6 +1,7 @@
 package io.tidemark.backup.upkeep;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Head;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -44,15 +46,25 @@ public final class Pruner {
 
     /**
      * Chooses the backups that stay: those from that time on, the newest one, and the newest that is complete and atomic.
+     * The one that a restore to that time needs stays too. So the first backup after a long pause, or after a jump of the
+     * clock, never replaces all others; it may be that of an emptied cluster.
      *
      * @param all oldest first, as is the result
      */
     static List<Summary> kept(List<Summary> all, long fromMs) {
         Summary newest = Iterables.getLast(all);
         Summary best = best(all);
+        Summary atLimit = lastWhole(all, fromMs).orElse(best);
         return all.stream()
-                .filter(backup -> backup.timeMs() >= fromMs || backup.equals(newest) || backup.equals(best))
+                .filter(backup -> backup.timeMs() >= fromMs
+                        || backup.equals(newest)
+                        || backup.equals(best)
+                        || backup.equals(atLimit))
                 .toList();
+    }
+
+    private static Optional<Summary> lastWhole(List<Summary> all, long untilMs) {
+        return Streams.findLast(all.stream().filter(backup -> backup.timeMs() <= untilMs && backup.atomic()));
     }
 
     private static Summary best(List<Summary> all) {
@@ -76,7 +88,7 @@ public final class Pruner {
                 0);
     }
 
-    /** Deletes the backups from before that time on the wall clock. */
+    /** Deletes the backups that no restore to that time on the wall clock, or to a later one, needs. */
     public Result prune(long fromMs) throws IOException {
         // A folder without backups gets no lock file.
         backups.list(damage -> {});
@@ -92,21 +104,27 @@ public final class Pruner {
             NavigableMap<String, String> doomed =
                     new TreeMap<>(files.headMap(Iterables.getLast(all).id()));
             doomed.keySet().removeAll(kept);
-            // An unreadable catalog may be that of any backup. It goes only if a later, complete one has expired.
-            String expiredTo = all.stream()
-                    .filter(backup -> backup.timeMs() < fromMs && backup.complete() && backup.atomic())
-                    .map(Summary::id)
-                    .reduce("", (earlier, later) -> later);
-            for (String file : files.tailMap(expiredTo).values()) {
+            // An unreadable catalog may be that of any backup. It goes only if a later, complete one is old enough to
+            // go.
+            String oldTo = lastWhole(all, fromMs).map(Summary::id).orElse("");
+            // Partial catalogs between kept backups stay, or each child would need a file with all its pieces.
+            boolean keeps = false;
+            for (String file : files.tailMap(oldTo).values()) {
                 Summary read = head(file).summary();
-                if (!read.partial() && !expired.contains(read.id())) {
+                keeps = read.partial() ? keeps : !expired.contains(read.id());
+                if (keeps) {
                     doomed.remove(read.id());
                 }
+            }
+            // The packs of a missing parent would look unused.
+            String needed = best(all).id();
+            while (!needed.isEmpty()) {
+                needed = head(Backups.fileOf(needed, files)).parent();
             }
             // The packs of killed runs go first, since a full store needs room for the next step.
             long freed = damage.isEmpty() ? sweep(lock) : 0;
             if (!doomed.isEmpty()) {
-                backups.requirePacks(backups.load(best(all).id()), partition -> true);
+                backups.files().requirePacks(backups.load(best(all).id()), partition -> true);
                 deleteCatalogs(files, doomed, lock);
                 freed += sweep(lock);
             }

@@ -164,7 +164,8 @@ final class BackupCreate extends ClientCommand {
         } catch (KafkaException e) {
             terminal.note("warning: the cluster's health will not show this backup: " + Failure.describe(e));
         }
-        prune(backups, host);
+        // Neither this machine's clock nor the cluster's can make backups expire early on its own.
+        prune(backups, host, Math.min(backup.timeMs(), System.currentTimeMillis()));
         if (!backup.atomic()) {
             throw new Failure("the backup " + backup.id() + " is " + BackupList.state(backup)
                     + ", so a restore may tear transactions; repeat it when the cause is mended");
@@ -205,19 +206,18 @@ final class BackupCreate extends ClientCommand {
 
     private boolean makeRoom(Backups backups, Host host) {
         try {
-            return prune(backups, host);
+            return prune(backups, host, System.currentTimeMillis());
         } catch (IOException e) {
             return false; // The full store is the failure to report.
         }
     }
 
     /** Returns true if it has deleted anything. */
-    private boolean prune(Backups backups, Host host) throws IOException {
+    private boolean prune(Backups backups, Host host, long nowMs) throws IOException {
         if (keep == null) {
             return false;
         }
-        Pruner.Result result =
-                new Pruner(backups, host, terminal::note).prune(System.currentTimeMillis() - keep.toMillis());
+        Pruner.Result result = new Pruner(backups, host, terminal::note).prune(nowMs - keep.toMillis());
         boolean deleted = result.freedBytes() > 0 || !result.deleted().isEmpty();
         if (deleted) {
             terminal.note(BackupPrune.describe(result));

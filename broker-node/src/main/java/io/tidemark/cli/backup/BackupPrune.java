@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
         name = "prune",
         description = "Deletes old backups, and the files that no other backup needs. Needs no cluster.")
 final class BackupPrune extends StoreCommand {
-    static final String KEEP = "deletes the backups that are older, such as 14d; the newest complete one always stays";
+    static final String KEEP =
+            "deletes the backups that are older, such as 14d, except for the newest complete one of them";
 
     @Option(names = "--keep", required = true, paramLabel = "TIME", converter = Length.class, description = KEEP)
     private Duration keep;
