@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -57,10 +58,13 @@ public record Source(Topic topic, Catalog catalog) {
         Map<String, Source> byName = new TreeMap<>();
         of(earlier, names).forEach(source -> byName.put(source.topic.name(), source));
         Map<String, Topic> byId = Maps.uniqueIndex(earlier.contents().topics(), Topic::id);
+        NavigableMap<Integer, String> runs = new TreeMap<>(earlier.runs());
+        runs.putAll(later.runs());
+        Catalog withAllPacks = new Catalog(later.summary(), later.contents(), later.pieces(), runs, later.depth());
         for (Topic topic : later.contents().topics()) {
             Topic before = byId.get(topic.id());
             if (names.test((before == null ? topic : before).name())) {
-                Source cut = new Source(topic, later).cutAt(timeMs, backups, before, warnings);
+                Source cut = new Source(topic, withAllPacks).cutAt(timeMs, backups, earlier, before, warnings);
                 // Only its records tell whether a new topic existed at that time.
                 if (before != null || cut.bytes() > 0) {
                     byName.put(cut.topic.name(), cut);
@@ -76,7 +80,8 @@ public record Source(Topic topic, Catalog catalog) {
     }
 
     /** @param before this topic in the earlier backup; null if that lacks it */
-    private Source cutAt(long timeMs, Backups backups, Topic before, Consumer<String> warnings) throws IOException {
+    private Source cutAt(long timeMs, Backups backups, Catalog earlier, Topic before, Consumer<String> warnings)
+            throws IOException {
         List<Log> logs = new ArrayList<>();
         Map<PartitionId, Pieces> pieces = new HashMap<>();
         long deleted = 0;
@@ -85,7 +90,13 @@ public record Source(Topic topic, Catalog catalog) {
             Log old = before == null ? Log.UNREAD : Iterables.get(before.partitions(), id.partition(), Log.UNREAD);
             long from = Math.max(log.start(), commonEnd(old, log));
             long end = Math.max(from, firstLater(timeMs, backups.read(catalog, id, from), log.end()));
-            if (end < Math.min(log.completeFrom(), log.end()) && (before != null || end > log.start())) {
+            if (end == log.start() && old.start() < Math.min(old.end(), log.start())) {
+                warnings.accept("partitions of " + before.name()
+                        + " were emptied before the next backup, so they end as in the earlier one");
+                logs.add(old);
+                pieces.put(id, earlier.piecesOf(id));
+                continue;
+            } else if (end < Math.min(log.completeFrom(), log.end()) && (before != null || end > log.start())) {
                 throw new BackupException(topic.name() + "-" + id.partition() + " was compacted up to the offset "
                         + log.completeFrom() + ", so keys could be missing if it ended at " + end
                         + "; leave out --exact, or choose a later time");

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.create.ScriptedCluster;
+import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Summary;
+import io.tidemark.backup.restore.Source;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,5 +46,20 @@ class RestorePointTest {
         Summary newest = cluster.backUp();
         assertThat(choose("--at", "1970-01-01T00:01:00Z")).isEqualTo(wanted);
         assertThat(choose()).isEqualTo(newest);
+    }
+
+    @Test
+    void partitionThatWasEmptiedAfterTheExactTimeComesFromTheEarlierBackup() throws IOException {
+        ScriptedCluster.Log log = cluster.topic("orders").append(1);
+        byte[] batch = log.bytes();
+        Summary earlier = cluster.backUp();
+        log.append(1).deleteBelow(4);
+        Backups backups = cluster.backups();
+        Source source = new RestorePoint.Choice(earlier, cluster.backUp(), earlier.timeMs() + 1)
+                .sources(backups, backups.load(earlier.id()), name -> true, cluster.notes::add)
+                .get(0);
+        assertThat(source.topic().partitions().get(0).start()).isZero();
+        assertThat(backups.read(source.catalog(), log.id, 0).next().batches()).isEqualTo(ByteBuffer.wrap(batch));
+        assertThat(cluster.notes).last().asString().contains("orders", "end as in the earlier one");
     }
 }
