@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class CutWiring implements Part {
     private static final Question<CutQuestion, Notes> QUESTION = new Question<>(-7, CutQuestion.class, Notes.class);
 
-    /** Threads of its own: commits would be held while a step waited behind the creation of logs, or a hanging disk. */
+    /** Cuts have their own threads. In a shared pool, a step could wait behind a slow disk while commits are held. */
     private final ExecutorService workers;
 
     private final LocalCuts local;

@@ -115,7 +115,7 @@ final class Upkeep implements Part {
 
     private void applyRetention() {
         long nowMs = soundTime();
-        hosts.post(host -> host.upkeep().applyRetention(nowMs));
+        hosts.post(host -> host.upkeep().applyRetention(nowMs, clocks.controllerMs()));
     }
 
     /**

@@ -42,6 +42,12 @@ public final class ClockWatch {
                         || leastAhead(last, wallMs, now) >= -MOST_MS && mostAhead(last, wallMs, now) <= MOST_MS);
     }
 
+    /** Returns the active controller's wall clock in its last answer; 0 if unknown. */
+    public long controllerMs() {
+        Told last = told;
+        return last == null ? 0 : last.wallMs;
+    }
+
     /** A warning if the clocks certainly differ by too much. */
     public Optional<String> warning(long wallMs, MonoTime now) {
         Told last = told;

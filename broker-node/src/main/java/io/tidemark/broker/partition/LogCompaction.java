@@ -73,7 +73,7 @@ public final class LogCompaction implements Cleanable {
         work.run(() -> {
             SealedLog log = partition.log().sealed(partition.highWatermark());
             if (settles) {
-                // The horizons of restored tombstones have passed before the restored groups could read them (M22).
+                // Restored tombstones may have expired already, but the restored groups must still read them (M22).
                 long bound = coordinator.loading()
                                 || partition.replica().state().copy().retentionRests(wallClockMs)
                         ? 0

@@ -19,6 +19,8 @@ public final class LogUpkeep {
     private long complainedOf = -1;
     /** The log end offset at the last check; -1 before the first. */
     private long endAtLastCheck = -1;
+    /** Ends the rest after a restore (M22) if this broker's clock is wrong, so that retention.bytes applies again. */
+    private long controllerMs;
 
     LogUpkeep(OpenPartition partition, DamageWatch damage) {
         this.partition = partition;
@@ -51,6 +53,16 @@ public final class LogUpkeep {
         partition.work().add(new Round(wallClockMs, null));
     }
 
+    /** Like {@link #applyRetention(long)}, with the time on the active controller's wall clock. */
+    public void applyRetention(long wallClockMs, long controllerMs) {
+        this.controllerMs = controllerMs;
+        applyRetention(wallClockMs);
+    }
+
+    private long limit(long wallClockMs) {
+        return partition.replica().retentionLimit(Math.max(wallClockMs, controllerMs));
+    }
+
     /**
      * Deletes some segments. The next round comes behind the requests that are waiting by then, so that they do not
      * wait for the deletion of a whole log (G2.4).
@@ -76,7 +88,7 @@ public final class LogUpkeep {
         public ReplicaEvent run() {
             SegmentLog log = partition.log();
             WorkOrder work = partition.work();
-            long limit = partition.replica().retentionLimit(wallClockMs);
+            long limit = limit(wallClockMs);
             if (!log.needsRetention(wallClockMs, limit)) {
                 checked(before);
             } else if (work.swapping()) {
@@ -98,8 +110,7 @@ public final class LogUpkeep {
                 deleteFiles(log, deleted.to());
             }
             DeletedSegments all = before == null ? deleted : before.and(deleted);
-            if (deleted.segments() > 0
-                    && log.needsRetention(wallClockMs, partition.replica().retentionLimit(wallClockMs))) {
+            if (deleted.segments() > 0 && log.needsRetention(wallClockMs, limit(wallClockMs))) {
                 partition.loop().post(() -> partition.work().add(new Round(wallClockMs, all)));
             } else {
                 checked(all);

@@ -25,6 +25,7 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
 import java.io.IOException;
@@ -196,6 +197,24 @@ class LogUpkeepTest {
                     .contains("[t-0] deleted offsets 0 to 9 (1 segment, ")
                     .endsWith(" bytes): older than retention.ms=86400000");
         }
+    }
+
+    @Test
+    void restAfterARestoreEndsWithoutASoundClock() {
+        leadsWithRecords();
+        PartitionHost host = hosts.get(0);
+        PartitionState restored = host.replica().state().withCopy(CopyState.NONE.ended(1, WRITTEN_MS), 1);
+        host.metadata(
+                new ReplicaEvent.MetadataChanged(restored, Map.of(1, new BrokerView(1, 1, true)), 2),
+                TopicSettings.defaults(SETTINGS.withRetention(-1, 0)));
+
+        host.upkeep().applyRetention(SegmentLog.NO_CLOCK, WRITTEN_MS - 1);
+        turns(3);
+        assertThat(host.log().logStartOffset()).isZero();
+
+        host.upkeep().applyRetention(SegmentLog.NO_CLOCK, WRITTEN_MS);
+        turns(3);
+        assertThat(host.log().logStartOffset()).isEqualTo(10);
     }
 
     /** The clock of the follower is a year ahead. */

@@ -144,8 +144,7 @@ public final class Controller {
         }
         long first = image.nextProducerId();
         if (first < CopyState.lowestProducerId(image.level())) {
-            // A restored log has the producer ids of another cluster. Equal ids would make new batches duplicates
-            // (M21).
+            // New batches would pass for duplicates if a log from another cluster had their producer id (M21).
             first = CopyState.FIRST_UNIQUE_PRODUCER_ID + Math.floorMod(random, FIRST_BLOCKS) * PRODUCER_ID_BLOCK;
         }
         if (first > Long.MAX_VALUE - PRODUCER_ID_BLOCK) {

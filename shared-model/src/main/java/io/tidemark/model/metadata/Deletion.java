@@ -8,7 +8,8 @@ import java.util.List;
  * keeps its logs until it is purged. A topic that is restored from a backup begins hidden, and so has such a value
  * before its first deletion; see {@link #fromBackup}.
  *
- * @param turn counts the deletions and restores of the topic; its first deletion is turn 1
+ * @param turn counts the deletions and restores of the topic; its first deletion is turn 1. A topic from a backup
+ *     begins at -1, and gets its name in turn 0
  * @param names all names under which it was deleted, the newest last: an absent broker may have its logs under any
  * @param client the {@link Requester} that deleted it
  * @param untilMs when a hidden topic is purged, or a restored one loses its saved offsets
@@ -24,7 +25,7 @@ public record Deletion(TopicId topicId, int turn, List<String> names, long timeM
         names = List.copyOf(names);
     }
 
-    /** Returns the value for a topic that a restore creates hidden. No time ends it. */
+    /** Returns the value for a topic that a restore creates hidden. Only a user purges it. */
     static Deletion of(MetadataRecord.RestoreBegun begun) {
         return new Deletion(begun.topicId(), -1, List.of(begun.name()), begun.timeMs(), begun.client(), Long.MAX_VALUE);
     }

@@ -204,28 +204,20 @@ public record PartitionState(
     }
 
     public PartitionState withPlacing(Placing value) {
-        return new PartitionState(
-                id,
-                replicas,
-                isr,
-                elr,
-                lastKnownElr,
-                leader,
-                leaderEpoch,
-                partitionEpoch,
-                recovering,
-                adding,
-                removing,
-                floor,
-                unproven,
-                minIsr,
-                history,
-                value,
-                copy);
+        return rebuilt(leaderEpoch, history, value, copy);
     }
 
-    /** Returns the state in another mode, which needs a leader epoch of its own (M1, M11). */
+    /** Returns the state of a partition that becomes copied or writable, which needs a new leader epoch (M1, M11). */
     public PartitionState withCopy(CopyState value, int newLeaderEpoch) {
+        return rebuilt(newLeaderEpoch, history, placing, value);
+    }
+
+    PartitionState withHistory(LeaderHistory value) {
+        return value == history ? this : rebuilt(leaderEpoch, value, placing, copy);
+    }
+
+    private PartitionState rebuilt(
+            int newLeaderEpoch, LeaderHistory newHistory, Placing newPlacing, CopyState newCopy) {
         return new PartitionState(
                 id,
                 replicas,
@@ -241,32 +233,9 @@ public record PartitionState(
                 floor,
                 unproven,
                 minIsr,
-                history,
-                placing,
-                value);
-    }
-
-    PartitionState withHistory(LeaderHistory value) {
-        return value == history
-                ? this
-                : new PartitionState(
-                        id,
-                        replicas,
-                        isr,
-                        elr,
-                        lastKnownElr,
-                        leader,
-                        leaderEpoch,
-                        partitionEpoch,
-                        recovering,
-                        adding,
-                        removing,
-                        floor,
-                        unproven,
-                        minIsr,
-                        value,
-                        placing,
-                        copy);
+                newHistory,
+                newPlacing,
+                newCopy);
     }
 
     /** Returns the state with that effective min ISR and the matching floor (B1 rule 1) and history. */

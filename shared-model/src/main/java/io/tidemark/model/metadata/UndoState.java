@@ -42,8 +42,7 @@ public final class UndoState {
     public List<Deletion> deletions() {
         return Streams.stream(deletions)
                 .map(Map.Entry::getValue)
-                .sorted(Comparator.comparingLong(Deletion::timeMs)
-                        .thenComparing(deletion -> deletion.topicId().toString()))
+                .sorted(Comparator.comparingLong(Deletion::timeMs).thenComparing(Deletion::topicId))
                 .toList();
     }
 

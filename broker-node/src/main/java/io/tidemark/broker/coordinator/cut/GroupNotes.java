@@ -20,7 +20,8 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * Reads the offsets of this broker's groups for a cut. Kafka's coordinator silently leaves out a partition that it has
- * not begun to load, and knows topics by name. So this class looks at the loads and the topic ids before and after.
+ * not begun to load, and knows topics by name. So a reading counts only if the same partitions were loaded, and the
+ * names had the same topic ids, before and after it.
  *
  * @param threads may block
  */
@@ -34,8 +35,9 @@ public record GroupNotes(Groups groups, Supplier<ClusterImage> image, Authorizab
     private Notes.Groups note(boolean share) {
         ClusterImage before = groups.hosted().told();
         Supplier<Map<Integer, Integer>> servedThroughout = groups.hosted().watchLoaded();
+        List<TopicState> forgotten = share ? groups.keptShareStates().undeletedTopics() : List.of();
         CommittedOffsets.Reading reading =
-                new CommittedOffsets(groups, self).read(type -> type.equals("share") == share);
+                new CommittedOffsets(groups, self).read(type -> type.equals("share") == share, forgotten);
         Map<Integer, Integer> epochs = new TreeMap<>(servedThroughout.get());
         ClusterImage after = image.get();
         TopicState home = after.topic(Topic.GROUP_METADATA_TOPIC_NAME);

@@ -3,6 +3,7 @@ package io.tidemark.broker.coordinator.group;
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import io.tidemark.model.MonoTime;
+import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.MonoClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -59,11 +63,15 @@ public final class CommittedOffsets {
     }
 
     public Reading read() {
-        return read(type -> true);
+        return read(type -> true, List.of());
     }
 
-    /** Reads only the groups of some types, such as "share". */
-    public Reading read(Predicate<String> types) {
+    /**
+     * Reads only the groups of some types, such as "share".
+     *
+     * @param forgotten topics in which a share group may have start offsets that its coordinator does not list
+     */
+    public Reading read(Predicate<String> types, List<TopicState> forgotten) {
         GroupCoordinator coordinator = groups.coordinator().orElse(null);
         if (coordinator == null) {
             return new Reading(List.of(), true);
@@ -82,7 +90,7 @@ public final class CommittedOffsets {
         MonoTime deadline = MonoClock.SYSTEM.now().plus(PATIENCE_MS);
         for (List<ListedGroup> some : Lists.partition(listed, GROUPS_AT_A_TIME)) {
             List<CompletableFuture<Group>> reads = some.stream()
-                    .map(group -> read(coordinator, group, deadline))
+                    .map(group -> read(coordinator, group, forgotten, deadline))
                     .toList();
             reads.forEach(read -> found.add(read.join()));
         }
@@ -90,18 +98,13 @@ public final class CommittedOffsets {
         return new Reading(found, complete);
     }
 
-    private CompletableFuture<Group> read(GroupCoordinator coordinator, ListedGroup group, MonoTime deadline) {
+    private CompletableFuture<Group> read(
+            GroupCoordinator coordinator, ListedGroup group, List<TopicState> forgotten, MonoTime deadline) {
         String id = group.groupId();
         CompletableFuture<List<Offset>> offsets = MonoClock.SYSTEM.now().ms() > deadline.ms()
                 ? CompletableFuture.completedFuture(null)
                 : group.groupType().equals("share")
-                        ? coordinator
-                                .describeShareGroupAllOffsets(
-                                        self,
-                                        new DescribeShareGroupOffsetsRequestGroup()
-                                                .setGroupId(id)
-                                                .setTopics(null))
-                                .thenApply(CommittedOffsets::ofQueue)
+                        ? startOffsets(coordinator, id, forgotten)
                         : coordinator
                                 .fetchOffsets(
                                         self,
@@ -123,6 +126,28 @@ public final class CommittedOffsets {
                                 : before.stream()
                                         .map(old -> new Offset(old.topic(), old.partition(), -1, Long.MAX_VALUE))
                                         .toList()));
+    }
+
+    private CompletableFuture<List<Offset>> startOffsets(
+            GroupCoordinator coordinator, String group, List<TopicState> forgotten) {
+        DescribeShareGroupOffsetsRequestGroup all =
+                new DescribeShareGroupOffsetsRequestGroup().setGroupId(group).setTopics(null);
+        CompletableFuture<List<Offset>> known =
+                coordinator.describeShareGroupAllOffsets(self, all).thenApply(CommittedOffsets::ofQueue);
+        if (forgotten.isEmpty()) {
+            return known;
+        }
+        List<DescribeShareGroupOffsetsRequestTopic> topics = forgotten.stream()
+                .map(topic -> new DescribeShareGroupOffsetsRequestTopic()
+                        .setTopicName(topic.name())
+                        .setPartitions(IntStream.range(0, topic.partitions().size())
+                                .boxed()
+                                .toList()))
+                .toList();
+        return known.thenCombine(
+                coordinator.describeShareGroupOffsets(self, all.duplicate().setTopics(topics)),
+                (some, more) ->
+                        Stream.concat(some.stream(), ofQueue(more).stream()).toList());
     }
 
     private static List<Offset> ofConsumers(OffsetFetchResponseGroup group) {

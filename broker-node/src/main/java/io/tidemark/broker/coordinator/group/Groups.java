@@ -11,6 +11,7 @@ import io.tidemark.broker.core.transaction.OffsetCommitOrder;
 import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.model.Cut;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
@@ -34,7 +35,6 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -117,7 +117,7 @@ public final class Groups implements AutoCloseable {
         return hosted.coordinator();
     }
 
-    /** For questions about loads and metadata only. */
+    /** Tells which partitions the coordinator has loaded, and which image it has applied. */
     public HostedCoordinator<?> hosted() {
         return hosted;
     }
@@ -176,8 +176,7 @@ public final class Groups implements AutoCloseable {
         TopicState topic = image.topic(TOPIC);
         return topic == null || topic.partitions().isEmpty()
                 ? PartitionState.NO_LEADER
-                : topic.partition(Utils.abs(groupId.hashCode())
-                                % topic.partitions().size())
+                : topic.partition(Cut.partitionOf(groupId, topic.partitions().size()))
                         .leader();
     }
 

@@ -4,6 +4,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,10 +33,23 @@ public record KeptShareStates(Supplier<ClusterImage> image, Persister persister)
                 && !now.undo().deletions().isEmpty();
     }
 
-    /** Deletes those of a group without members in some topics. The result says whether there were any. */
+    /** Returns the topics that were deleted and restored. A group's coordinator omits them until a member subscribes. */
+    public List<TopicState> undeletedTopics() {
+        ClusterImage now = image.get();
+        return !mayExist()
+                ? List.of()
+                : now.undo().deletions().stream()
+                        .filter(deletion -> !deletion.fromBackup())
+                        .map(deletion -> now.topic(deletion.topicId()))
+                        .filter(Objects::nonNull)
+                        .toList();
+    }
+
+    /** Deletes the states of a group without members in some topics. The result says whether there were any. */
     public CompletableFuture<Boolean> delete(String group, Predicate<TopicState> which) {
         ClusterImage now = image.get();
         List<TopicData<PartitionIdLeaderEpochData>> topics = now.undo().deletions().stream()
+                .filter(deletion -> !deletion.fromBackup())
                 .map(deletion -> now.anyTopic(deletion.topicId()))
                 .filter(which)
                 .map(KeptShareStates::allPartitions)

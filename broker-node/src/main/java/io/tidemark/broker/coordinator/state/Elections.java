@@ -110,7 +110,7 @@ final class Elections {
         }
     }
 
-    /** Returns the attempts that count and have succeeded. */
+    /** Returns the newest attempt of each partition, if it has loaded the partition. */
     synchronized List<Attempt> loaded() {
         return current.values().stream().filter(attempt -> attempt.loaded).toList();
     }

@@ -98,7 +98,7 @@ public final class HostedCoordinator<C> implements AutoCloseable {
         return told;
     }
 
-    /** Returns a view of the leader epoch of each partition that is loaded now, for as long as that load counts. */
+    /** The supplier returns the leader epoch of each partition that has stayed loaded since this call. */
     public Supplier<Map<Integer, Integer>> watchLoaded() {
         Elections own = elections;
         List<Elections.Attempt> before = own.loaded();

@@ -50,7 +50,7 @@ public final class Participant {
         /** The number of batches that were waiting when the question left. A refusal says nothing about later ones. */
         private int askedFor;
 
-        /** True while a transaction is open that was copied. The coordinator knows it only by another topic. */
+        /** True while a transaction from a backup is open. No coordinator has this partition in it. */
         private boolean copied;
 
         private boolean aborting;

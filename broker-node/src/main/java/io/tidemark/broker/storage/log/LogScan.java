@@ -151,7 +151,7 @@ final class LogScan {
             if (!good.test(header)) {
                 return new Tail(position, "offset or epoch out of order at position " + position);
             }
-            if (position == 0) {
+            if (segment.firstTimestamp < 0) {
                 segment.firstTimestamp = header.maxTimestamp();
             }
             segment.index.offer(
@@ -164,10 +164,13 @@ final class LogScan {
         return new Tail(scanner.position(), scanner.damage());
     }
 
-    /** The largest timestamp of the first batch, ms; -1 if unknown. */
+    /** The largest timestamp of the first batch behind any fillers (M12), ms; -1 if unknown. */
     static long firstTimestamp(Segment segment) throws IOException {
-        BatchHeader first =
-                segment.scanner(0, BatchScanner.NEAR, Long.MAX_VALUE).next();
+        BatchScanner scanner = segment.scanner(0, BatchScanner.NEAR, Long.MAX_VALUE);
+        BatchHeader first = scanner.next();
+        while (first != null && first.count() == 0 && first.maxTimestamp() < 0) {
+            first = scanner.next();
+        }
         return first == null ? -1 : first.maxTimestamp();
     }
 

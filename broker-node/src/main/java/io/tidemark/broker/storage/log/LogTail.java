@@ -60,7 +60,7 @@ final class LogTail {
             int position = active.size + stagedBytes;
             active.index.offer(header.baseOffset(), position, active.maxTimestamp, memoryIndexBytes);
             active.index.appended(header.baseOffset(), position);
-            if (position == 0) {
+            if (position == 0 || active.firstTimestamp < 0) {
                 active.firstTimestamp = header.maxTimestamp();
             }
             active.maxTimestamp = Math.max(active.maxTimestamp, header.newestRecordMs());

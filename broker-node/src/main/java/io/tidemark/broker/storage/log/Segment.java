@@ -30,7 +30,7 @@ public final class Segment {
     int size;
     /** Largest record timestamp, ms; -1 if there is none, or if it is unknown because the segment is cold. */
     long maxTimestamp = -1;
-    /** Largest timestamp of the first batch, ms; -1 if none. */
+    /** Largest timestamp of the first batch that has one, ms; -1 if none. */
     long firstTimestamp = -1;
     /**
      * The time from which the age of a sealed segment counts, ms: its largest timestamp or, if its records have none,

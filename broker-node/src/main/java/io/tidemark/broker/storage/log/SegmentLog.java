@@ -49,6 +49,8 @@ public final class SegmentLog {
     private boolean broken;
     /** Batches of lower leader epochs were copied from another log (M23); 0 if none were. */
     private int firstOwnEpoch;
+    /** The {@link #copiedEnd} when the log start offset last rose. The states of producers outlive deleted batches. */
+    private long copiedEndAtDeletion;
 
     /** Called before bytes are cut off a log, so that no checkpoint refers to bytes that are gone or were replaced. */
     @FunctionalInterface
@@ -139,14 +141,14 @@ public final class SegmentLog {
     }
 
     /**
-     * Returns the offset at which the batches that were copied from another log end. Returns 0 if the log has none, also
-     * once they are deleted: the history then no longer tells them from deleted batches of its own.
+     * Returns the offset at which the batches that were copied from another log end. Returns 0 if the log has had none
+     * since it was opened: the epoch history does not tell whether deleted batches were copied.
      */
     public long copiedEnd() {
         if (firstOwnEpoch == 0
                 || epochs().isEmpty()
                 || epochs().entries().get(0).epoch() >= firstOwnEpoch) {
-            return 0;
+            return Math.min(copiedEndAtDeletion, logStart);
         }
         List<EpochAndOffset> entries = epochs().entries();
         long end = tail.stagedEnd();
@@ -543,6 +545,7 @@ public final class SegmentLog {
         logStart = offset;
         flushes.restartAt(offset);
         transactions = noTransactions();
+        copiedEndAtDeletion = 0;
         epochs.cut(EpochHistory.EMPTY);
         cleaned.cutAt(0);
         cleaned.completeness.reset(0);
@@ -565,6 +568,7 @@ public final class SegmentLog {
     public void raiseLogStart(long offset) {
         Check.that(offset <= tail.end(), "the log start stays at or below the end", offset, tail.end());
         if (offset > logStart) {
+            copiedEndAtDeletion = copiedEnd();
             logStart = offset;
             epochs.dropBelow(offset);
         }

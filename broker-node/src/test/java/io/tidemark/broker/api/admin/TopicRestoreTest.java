@@ -3,10 +3,12 @@ package io.tidemark.broker.api.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.backup.CutCall;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.model.Cut;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.HiddenName;
@@ -243,6 +245,12 @@ class TopicRestoreTest {
         delete("jobs");
         Awaitility.await().until(() -> clients.stored("jobs") == null);
         restore(id, "jobs");
+        assertThat(Awaitility.await()
+                        .atMost(BrokerCluster.PATIENCE)
+                        .until(() -> CutCall.take(admin), Cut::atomic)
+                        .offsets())
+                .as("a backup has the start offset before a member has joined")
+                .contains(new Cut.GroupOffsets("jobs", true, id, List.of(new Cut.Offset(0, 5, -1, ""))));
         assertThat(QueueClients.values(clients.workOff("jobs", 1))).containsExactly("waiting");
     }
 

@@ -8,9 +8,11 @@ import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.app.StoredLog;
 import io.tidemark.broker.app.TransactionClients;
+import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.broker.partition.traffic.CopyRequest;
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.CopyState;
@@ -29,6 +31,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -78,7 +84,17 @@ class CopiedTopicTest {
 
     @BeforeAll
     static void start() {
-        cluster = new BrokerCluster(root, 1, 3, Map.of("log.cleaner.backoff.ms", "100"));
+        cluster = new BrokerCluster(
+                root,
+                1,
+                3,
+                Map.of(
+                        "log.cleaner.backoff.ms",
+                        "100",
+                        "offsets.topic.num.partitions",
+                        "1",
+                        "share.coordinator.state.topic.num.partitions",
+                        "1"));
         clients = new TransactionClients(cluster);
     }
 
@@ -252,6 +268,76 @@ class CopiedTopicTest {
         assertThat(produce(PRODUCER, 0).baseOffset()).isEqualTo(2);
         assertThat(error(produce(PRODUCER, 7))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(produce(5, 0).errorMessage()).contains("sequences-0", "restart the producer");
+    }
+
+    @Test
+    void newBatchIsNoDuplicateOfADeletedCopiedOne() throws Exception {
+        begin("emptied", Map.of());
+        copy(0, 1, 0, idempotent(0, PRODUCER, 0).buffer());
+        name();
+        clients.admin()
+                .deleteRecords(Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(1)))
+                .all()
+                .get();
+
+        assertThat(produce(PRODUCER, 0).baseOffset()).isEqualTo(1);
+    }
+
+    /** Retention deletes only whole segments, and nearly every restored log begins with a filler. */
+    @Test
+    void segmentThatBeginsWithAFillerRollsByTime() throws Exception {
+        begin("rolled", Map.of());
+        copy(0, 6, 5, batch(5, 1, "old"));
+        int stopped = state().replicas().get(1);
+        cluster.stop(stopped);
+        cluster.start(stopped);
+        restart(state().replicas().get(2));
+
+        copy(6, 7, 5, idempotent(6, PRODUCER, 0).buffer());
+
+        assertThat(state().replicas())
+                .allSatisfy(broker -> assertThat(stored(broker).directory().resolve(Segment.fileName(6)))
+                        .exists());
+    }
+
+    @Test
+    void fillersDisturbNeitherQueuesNorSearchesNorUndo() throws Exception {
+        begin("used", Map.of());
+        copy(
+                0,
+                3 * FAR,
+                5,
+                batch(FAR, 1, "a"),
+                batch(FAR + 2, 1, "b"),
+                idempotent(2 * FAR, PRODUCER, 0).buffer());
+        name();
+        Admin admin = clients.admin();
+        admin.createPartitions(Map.of(name, NewPartitions.increaseTo(2))).all().get();
+        admin.deleteTopics(List.of(name)).all().get();
+        cluster.awaitSameMetadata();
+        new OwnAdmin(admin)
+                .order(OwnResource.DELETED, OwnResource.RESTORE, id.topicId() + " " + name)
+                .get();
+        cluster.awaitSameMetadata();
+
+        assertThat(clients.read(name)).containsExactly("a", "b", "v");
+        assertThat(offset(OffsetSpec.forTimestamp(0))).isEqualTo(FAR);
+        assertThat(offset(OffsetSpec.forTimestamp(1_001))).isEqualTo(2 * FAR);
+        assertThat(offset(OffsetSpec.maxTimestamp())).isEqualTo(2 * FAR);
+        assertThat(produce(PRODUCER, 0).baseOffset()).isEqualTo(3 * FAR);
+        QueueClients queues = new QueueClients(admin, Map.of("bootstrap.servers", cluster.bootstrap()));
+        queues.seek(name, 5);
+        assertThat(QueueClients.values(queues.workOff(name, 4))).containsExactly("a", "b", "v", "v");
+        queues.awaitStart(name, 3 * FAR + 1);
+    }
+
+    private long offset(OffsetSpec spec) throws Exception {
+        TopicPartition partition = new TopicPartition(name, 0);
+        return clients.admin()
+                .listOffsets(Map.of(partition, spec))
+                .partitionResult(partition)
+                .get()
+                .offset();
     }
 
     @Test
