@@ -165,7 +165,7 @@ class Append extends Work {
     /** Called at the leader. Returns null if the batch has been answered, or waits and runs again later. */
     ProducerVerdict verdict(BatchHeader header) {
         return header.hasProducerId()
-                ? partition.log().producers().check(header, partition.log().copiedEnd())
+                ? partition.log().producers().check(header, partition.log().sequencesFrom())
                 : ProducerVerdict.FRESH;
     }
 

@@ -49,8 +49,8 @@ public final class SegmentLog {
     private boolean broken;
     /** Batches of lower leader epochs were copied from another log (M23); 0 if none were. */
     private int firstOwnEpoch;
-    /** The {@link #copiedEnd} when the log start offset last rose. The states of producers outlive deleted batches. */
-    private long copiedEndAtDeletion;
+    /** The deleted batches below this offset may have been copied. The states of their producers outlive them. */
+    private long deletedCopiesEnd;
 
     /** Called before bytes are cut off a log, so that no checkpoint refers to bytes that are gone or were replaced. */
     @FunctionalInterface
@@ -137,18 +137,26 @@ public final class SegmentLog {
 
     /** Sets the leader epoch in which a copied log became writable. Only the metadata stores it. */
     public void firstOwnEpoch(int epoch) {
-        firstOwnEpoch = epoch;
+        if (epoch != firstOwnEpoch) {
+            firstOwnEpoch = epoch;
+            deletedCopiesEnd = logStart;
+        }
     }
 
     /**
-     * Returns the offset at which the batches that were copied from another log end. Returns 0 if the log has had none
-     * since it was opened: the epoch history does not tell whether deleted batches were copied.
+     * Returns the offset from which the sequences of producers count (M21). Nothing tells whether batches were copied
+     * that were deleted before the log was opened, so theirs do not count either: a false duplicate would lose records.
      */
+    public long sequencesFrom() {
+        return Math.max(copiedEnd(), Math.min(deletedCopiesEnd, logStart));
+    }
+
+    /** Returns the offset at which the batches that were copied from another log end; 0 if the log has none. */
     public long copiedEnd() {
         if (firstOwnEpoch == 0
                 || epochs().isEmpty()
                 || epochs().entries().get(0).epoch() >= firstOwnEpoch) {
-            return Math.min(copiedEndAtDeletion, logStart);
+            return 0;
         }
         List<EpochAndOffset> entries = epochs().entries();
         long end = tail.stagedEnd();
@@ -545,7 +553,7 @@ public final class SegmentLog {
         logStart = offset;
         flushes.restartAt(offset);
         transactions = noTransactions();
-        copiedEndAtDeletion = 0;
+        deletedCopiesEnd = 0;
         epochs.cut(EpochHistory.EMPTY);
         cleaned.cutAt(0);
         cleaned.completeness.reset(0);
@@ -568,7 +576,7 @@ public final class SegmentLog {
     public void raiseLogStart(long offset) {
         Check.that(offset <= tail.end(), "the log start stays at or below the end", offset, tail.end());
         if (offset > logStart) {
-            copiedEndAtDeletion = copiedEnd();
+            deletedCopiesEnd = sequencesFrom();
             logStart = offset;
             epochs.dropBelow(offset);
         }

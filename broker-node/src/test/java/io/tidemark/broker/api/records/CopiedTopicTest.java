@@ -63,6 +63,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fills copied topics of a real cluster with {@link CopyRequest}s, makes them writable, and uses them. */
 @Tag("long")
@@ -270,17 +272,26 @@ class CopiedTopicTest {
         assertThat(produce(5, 0).errorMessage()).contains("sequences-0", "restart the producer");
     }
 
-    @Test
-    void newBatchIsNoDuplicateOfADeletedCopiedOne() throws Exception {
-        begin("emptied", Map.of());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newBatchIsNoDuplicateOfADeletedCopiedOne(boolean restarted) throws Exception {
+        begin("emptied-" + restarted, Map.of());
         copy(0, 1, 0, idempotent(0, PRODUCER, 0).buffer());
         name();
         clients.admin()
                 .deleteRecords(Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(1)))
                 .all()
                 .get();
+        if (restarted) {
+            for (int broker : state().replicas()) {
+                cluster.stop(broker);
+                cluster.start(broker);
+                awaitFullIsr();
+            }
+        }
 
         assertThat(produce(PRODUCER, 0).baseOffset()).isEqualTo(1);
+        assertThat(produce(PRODUCER, 0).baseOffset()).as("its retry").isEqualTo(1);
     }
 
     /** Retention deletes only whole segments, and nearly every restored log begins with a filler. */
