@@ -50,6 +50,13 @@ final class DirectoryStore implements Store {
             store.requireRoot();
             return store;
         } catch (IOException e) {
+            if (create && e instanceof NoSuchFileException) {
+                throw new StoreException(
+                        Kind.NO_STORE,
+                        "There is no directory " + store.root
+                                + ", nor its parent. Check the path, mount its disk, or create it.",
+                        e);
+            }
             throw store.failure("open", "", e);
         }
     }
@@ -228,7 +235,7 @@ final class DirectoryStore implements Store {
 
     private StoreException noDirectory() {
         return new StoreException(
-                Kind.NO_STORE, "There is no directory " + root + ". Check the path, mount its disk, or create it.");
+                Kind.NO_STORE, "There is no directory " + root + ". Check the path, and that its disk is mounted.");
     }
 
     /** Java reports most errors of the system only as text. */

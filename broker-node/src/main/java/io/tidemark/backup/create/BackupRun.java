@@ -55,6 +55,7 @@ public final class BackupRun {
     public record Choices(Predicate<String> excluded, long bytesPerSecond, Sizes sizes) {}
 
     private static final int CUTS = 5;
+    private static final long FIRST_PARTIAL_MS = 5_000;
     /** The time between two estimates of the rest, and between two retries of failed partitions. */
     private static final long TICK_MS = 500;
 
@@ -70,6 +71,8 @@ public final class BackupRun {
 
     private ClusterImage image;
     private long lastCatalogMs;
+    /** The time until the next partial catalog. It doubles, so that an early kill costs little. */
+    private long partialMs;
 
     private BackupRun(Ports ports, Choices choices, String clusterId, LastBackup noted, WriterLock lock)
             throws IOException {
@@ -87,6 +90,7 @@ public final class BackupRun {
                 lineage.firstPack(),
                 this::retention);
         fetcher = new Fetcher(ports.brokers(), ports.host(), choices.sizes(), packs, choices.bytesPerSecond());
+        partialMs = Math.min(FIRST_PARTIAL_MS, choices.sizes().partialMs());
         lastCatalogMs = ports.host().nowMs();
     }
 
@@ -201,8 +205,8 @@ public final class BackupRun {
                 }
                 tickMs = ports.host().nowMs();
             }
-            if (bytes > 0
-                    && ports.host().nowMs() - lastCatalogMs >= choices.sizes().partialMs()) {
+            if (bytes > 0 && ports.host().nowMs() - lastCatalogMs >= partialMs) {
+                partialMs = Math.min(2 * partialMs, choices.sizes().partialMs());
                 packs.flush();
                 write(new Draft(image, copies, Map.of(), null), Map.of());
             }

@@ -9,7 +9,7 @@ package io.tidemark.backup.create;
  * @param nearBytes the copy is near all ends if its last pass found less (W4)
  * @param wasteBytes a smaller copy is kept even if it is twice the log's size (W7)
  * @param fullEvery one of this many catalogs lists all pieces
- * @param partialMs the time between two partial catalogs
+ * @param partialMs the longest time between two partial catalogs
  * @param patienceMs a partition counts as unreadable once it has failed for this long (W5)
  */
 public record Sizes(

@@ -16,6 +16,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The backups in one store. It lists them, loads and writes their catalogs, and opens readers for their batches. All
@@ -52,25 +53,42 @@ public final class Backups {
      * @param damaged receives the problem of each catalog that is left out because it cannot be read
      */
     public List<Summary> list(Consumer<String> damaged) throws IOException {
+        return list(damaged, Map.of());
+    }
+
+    private List<Summary> list(Consumer<String> damaged, Map<String, Long> sizes) throws IOException {
         List<Summary> found = new ArrayList<>();
         for (String file : catalogs().values()) {
             try {
-                found.add(head(file).summary());
+                Head head = sizes.containsKey(file)
+                        ? new CatalogFile(store, file).within(sizes.get(file)).head()
+                        : head(file);
+                found.add(head.summary());
             } catch (BackupException.Damaged e) {
                 if (!catalogs().containsValue(file)) {
-                    return list(damaged); // Another command has pruned meanwhile.
+                    return list(damaged, sizes); // Another command has pruned meanwhile.
                 }
                 damaged.accept(e.getMessage());
             }
         }
         boolean begun = found.removeIf(Summary::partial);
         if (found.isEmpty()) {
+            String remedy = store.location().matches(".*/(catalogs|packs|locks)/?")
+                    ? "try the folder above it"
+                    : "check the path, and that its disk is mounted";
             throw new BackupException(store.location()
                     + (begun
                             ? " has only an unfinished backup; 'tidemark backup create' continues it"
-                            : " has no readable backup; check the path, and that its disk is mounted"));
+                            : " has no readable backup; " + remedy));
         }
         return found;
+    }
+
+    /** Lists the backups for a caller that loads none of them, and so would not notice a truncated catalog. */
+    public List<Summary> listUntruncated(Consumer<String> damaged) throws IOException {
+        return list(
+                damaged,
+                store.list(Listing.CATALOGS).stream().collect(Collectors.toMap(Store.Entry::name, Store.Entry::size)));
     }
 
     /** Returns the backup that has this id, or whose id begins with this number. */

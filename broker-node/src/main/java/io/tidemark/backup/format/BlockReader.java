@@ -123,6 +123,7 @@ public final class BlockReader {
 
     private BackupException damaged(String reason) {
         return new BackupException.Damaged(
-                catalog.pack(piece.pack()), "is damaged at byte " + ((long) piece.position() + done) + ": " + reason);
+                catalog.pack(piece.pack()),
+                "is damaged in the block that begins at byte " + ((long) piece.position() + done) + ": " + reason);
     }
 }

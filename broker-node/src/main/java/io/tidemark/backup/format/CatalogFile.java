@@ -112,6 +112,16 @@ final class CatalogFile {
         return bytes.toByteArray();
     }
 
+    /** Fails if the sections do not fit into a file of this size. */
+    CatalogFile within(long size) throws BackupException {
+        long end = PREFIX_BYTES;
+        for (int i = HEAD; i <= PIECES; i++) {
+            end += beginning.getInt(SECTIONS_AT + i * Long.BYTES);
+        }
+        require(end <= size, "it is too short");
+        return this;
+    }
+
     Head head() throws IOException {
         Head head = unpacked(HEAD, Head.class);
         String id = head.summary().id();

@@ -29,6 +29,9 @@ public final class Listing {
     private static final Pattern CATALOG = Pattern.compile(CATALOGS + "(\\d{8}-" + RUN + ")\\.(full|delta)");
     private static final Pattern PACK = Pattern.compile("packs/(\\d{9})-" + RUN + "\\.pack");
 
+    /** The files that macOS and Windows leave in a folder unasked. */
+    private static final Pattern LITTER = Pattern.compile("(.*/)?(\\.DS_Store|Thumbs\\.db|\\._[^/]*)");
+
     /** The file of each catalog by its id. If a catalog has both files, the full one counts. */
     private final NavigableMap<String, String> catalogs = new TreeMap<>();
 
@@ -51,7 +54,7 @@ public final class Listing {
                 replaced.add(catalog(catalog.group(1), false));
             }
         }
-        strangers.removeIf(Listing::isLock);
+        strangers.removeIf(name -> isLock(name) || LITTER.matcher(name).matches());
     }
 
     public static String lock(String process, String random) {

@@ -287,7 +287,8 @@ final class Upload {
         long nowMs = cluster.clockMs().getAsLong();
         if (nowMs >= deadlineMs) {
             throw failure(
-                    partition, reason + " (for " + Quantities.time(cluster.patienceMs()) + "; see 'tidemark health')");
+                    partition,
+                    reason + " (for " + Quantities.time(cluster.patienceMs()) + "; see 'tidemark cluster health')");
         }
         deadlineMs = Math.min(deadlineMs, nowMs + cluster.patienceMs());
         partition.retryAtMs = nowMs + Destination.RETRY_MS;

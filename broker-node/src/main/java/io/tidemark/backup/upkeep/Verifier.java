@@ -4,6 +4,7 @@ import io.tidemark.backup.client.Meter;
 import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Catalog;
+import io.tidemark.backup.format.Contents;
 import io.tidemark.backup.format.Listing;
 import io.tidemark.backup.format.Piece;
 import io.tidemark.backup.format.Pieces;
@@ -12,20 +13,23 @@ import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 
 /**
  * Reads backups completely and checks every byte that a restore would read, without a cluster (W8). Consecutive backups
  * share most pieces, and each piece is read once. One instance serves one command.
  */
 public final class Verifier {
-    /** A backup, and a sentence for each of its first damaged files; none if it is whole. */
+    /** A backup, and a sentence for each of its first damaged files and one that names all damaged topics; none if it is whole. */
     public record Verdict(String id, List<String> damage) {}
 
     private static final int NAMED_FILES = 10;
@@ -83,16 +87,31 @@ public final class Verifier {
     }
 
     private List<String> check(Catalog catalog) throws IOException {
-        List<Future<Map<Integer, String>>> tasks = new ArrayList<>();
+        Map<PartitionId, Future<Map<Integer, String>>> tasks = new TreeMap<>();
         for (PartitionId partition : new TreeSet<>(catalog.pieces().keySet())) {
-            tasks.add(host.start(() -> check(catalog, partition)));
+            tasks.put(partition, host.start(() -> check(catalog, partition)));
         }
         Map<Integer, String> byPack = new TreeMap<>();
-        for (Future<Map<Integer, String>> task : tasks) {
-            Host.await(task).forEach(byPack::putIfAbsent);
+        Set<String> topicIds = new HashSet<>();
+        for (var task : tasks.entrySet()) {
+            Host.await(task.getValue()).forEach((pack, problem) -> {
+                byPack.putIfAbsent(pack, problem);
+                topicIds.add(task.getKey().topicId().toString());
+            });
         }
         checked = catalog;
-        return byPack.values().stream().limit(NAMED_FILES).toList();
+        List<String> damage =
+                new ArrayList<>(byPack.values().stream().limit(NAMED_FILES).toList());
+        if (!damage.isEmpty()) {
+            damage.add(catalog.contents().topics().stream()
+                    .filter(topic -> topicIds.contains(topic.id()))
+                    .map(Contents.Topic::name)
+                    .collect(Collectors.joining(
+                            ",",
+                            "damaged topics: ",
+                            "; 'tidemark backup restore' with --exclude restores the others")));
+        }
+        return damage;
     }
 
     /** Returns the damage by the number of the pack. */

@@ -25,7 +25,6 @@ import io.tidemark.store.Store;
 import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,6 +34,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -62,12 +62,8 @@ final class BackupCreate extends ClientCommand {
     @Option(names = "--keep", paramLabel = "TIME", converter = Length.class, description = BackupPrune.KEEP)
     private Duration keep;
 
-    @Option(
-            names = "--exclude",
-            paramLabel = "TOPIC",
-            split = ",",
-            description = "leaves these topics out; * stands for any characters")
-    private List<String> excluded = new ArrayList<>();
+    @Mixin
+    private Exclusion excluded;
 
     @Option(
             names = "--rate",
@@ -90,9 +86,7 @@ final class BackupCreate extends ClientCommand {
         if (every != null && every.isZero()) {
             throw Failure.ofUsage("--every needs at least 1s");
         }
-        if (!excluded.stream().allMatch(name -> name.matches("[\\w.*-]+"))) {
-            throw Failure.ofUsage("--exclude needs names of topics, in which * stands for any characters");
-        }
+        excluded.checkUsage();
         if (rate != null) {
             Matcher parts = RATE.matcher(rate.toUpperCase(Locale.ROOT));
             if (!parts.matches()) {
@@ -175,14 +169,15 @@ final class BackupCreate extends ClientCommand {
     private Summary create(Cluster cluster, Backups backups, Host host) throws IOException {
         Meter meter = new Meter(host::nowMs);
         long patienceMs = cluster.timeout.toMillis();
-        Pattern names =
-                Pattern.compile(String.join("|", excluded).replace(".", "\\.").replaceAll("\\*+", ".*"));
+        if (!madeOne && !excluded.patterns.isEmpty()) {
+            excluded.warnings(cluster.topicNames(true)).forEach(line -> terminal.note("warning: " + line));
+        }
         try (LiveCluster source = new LiveCluster(cluster.admin, host, voters, patienceMs);
                 NetworkBrokers brokers = new NetworkBrokers(cluster.admin, cluster.settings(Map.of()));
                 Progress progress = Progress.ofLongWork(terminal, meter::text)) {
             return BackupRun.create(
                     new BackupRun.Ports(backups, source, brokers, host, meter, progress::note),
-                    new BackupRun.Choices(names.asMatchPredicate(), bytesPerSecond, Sizes.standard(patienceMs)));
+                    new BackupRun.Choices(excluded.names(), bytesPerSecond, Sizes.standard(patienceMs)));
         }
     }
 

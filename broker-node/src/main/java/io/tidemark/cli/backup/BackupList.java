@@ -22,7 +22,7 @@ final class BackupList extends StoreCommand {
     @Override
     protected void run(Backups backups, Host host) throws IOException {
         List<String> damage = new ArrayList<>();
-        List<Summary> all = backups.list(problem -> {
+        List<Summary> all = backups.listUntruncated(problem -> {
             terminal.note("tidemark: " + problem);
             damage.add(problem);
         });

@@ -82,6 +82,9 @@ final class BackupRestore extends ClientCommand {
             description = "only these topics and their offsets; no users, ACLs, quotas or cluster settings")
     private Set<String> chosen = new TreeSet<>();
 
+    @Mixin
+    private Exclusion excluded;
+
     @Option(
             names = "--as",
             paramLabel = "NAME",
@@ -138,10 +141,13 @@ final class BackupRestore extends ClientCommand {
     @Override
     protected void checkUsage() {
         point.checkUsage();
+        excluded.checkUsage();
         if (as != null && chosen.size() != 1) {
             throw Failure.ofUsage("--as needs exactly one --topic");
         } else if (replicationFactor != null && replicationFactor < 1) {
             throw Failure.ofUsage("--replication-factor needs 1 or more");
+        } else if (!chosen.isEmpty() && !excluded.patterns.isEmpty()) {
+            throw Failure.ofUsage("give either --topic or --exclude");
         } else if (startOver && dryRun) {
             throw Failure.ofUsage("--start-over erases, and --dry-run changes nothing; give one of them");
         }
@@ -253,6 +259,7 @@ final class BackupRestore extends ClientCommand {
                         all.get(0).historyId(),
                         point.typed(),
                         new TreeSet<>(chosen),
+                        new TreeSet<>(excluded.patterns),
                         as,
                         replicationFactor,
                         new TreeMap<>(configs))
@@ -280,7 +287,8 @@ final class BackupRestore extends ClientCommand {
     private Map<String, Source> sources(Backups backups, RestorePoint.Choice choice, Catalog catalog)
             throws IOException {
         Map<String, Source> sources = new TreeMap<>();
-        choice.sources(backups, catalog, name -> chosen.isEmpty() || chosen.contains(name), warnings::add)
+        warnings.addAll(excluded.warnings(Lists.transform(catalog.contents().topics(), Contents.Topic::name)));
+        choice.sources(backups, catalog, chosen.isEmpty() ? excluded.names().negate() : chosen::contains, warnings::add)
                 .forEach(source -> sources.put(source.topic().name(), source));
         if (!sources.keySet().containsAll(chosen)) {
             throw new Failure("this backup lacks " + some(Sets.difference(chosen, sources.keySet())) + ", and has "

@@ -10,9 +10,11 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.store.MemoryStore;
+import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,5 +127,41 @@ class MonthsOfBackupsTest {
             };
         });
         assertThat(cluster.backUp().topics()).isEqualTo(2);
+    }
+
+    @Test
+    void runThatIsKilledInItsFirstMinuteKeepsSomeOfItsWork() throws IOException {
+        int bytes = log.append(200).bytes().length;
+        cluster.bytesPerSecond = bytes / 30;
+        cluster.store.before((call, name) -> {
+            if (cluster.nowMs() > 14_000) {
+                throw new StoreException(StoreException.Kind.UNAVAILABLE, "killed");
+            }
+        });
+        assertThatThrownBy(cluster::backUp).hasMessageContaining("killed");
+        cluster.revive();
+        assertThat(cluster.files("catalogs/")).hasSize(1);
+        assertThat(cluster.read(cluster.backUp(), log)).isEqualTo(log.bytes());
+        assertThat(cluster.fetchedBytes).isLessThan(bytes * 9L / 10);
+    }
+
+    @Test
+    void truncatedCatalogIsNotListed() throws IOException {
+        Summary whole = cluster.backUp();
+        cluster.backUp();
+        String file = cluster.files("catalogs/").get(1);
+        ByteBuffer content = cluster.store.get(file);
+        cluster.store.delete(file);
+        cluster.store.put(file, content.limit(content.limit() - 1));
+        assertThat(cluster.backups().listUntruncated(cluster.notes::add)).containsExactly(whole);
+        assertThat(cluster.notes).singleElement().asString().contains(file, "too short");
+    }
+
+    @Test
+    void filesOfADesktopDoNotBlockTheFirstBackup() throws IOException {
+        for (String name : List.of(".DS_Store", "Thumbs.db", "._packs", "locks/.DS_Store")) {
+            cluster.store.put(name, ByteBuffer.allocate(1));
+        }
+        assertThat(cluster.backUp().complete()).isTrue();
     }
 }

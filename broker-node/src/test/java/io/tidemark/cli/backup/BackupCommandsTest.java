@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Contents;
+import io.tidemark.backup.format.Listing;
 import io.tidemark.cli.CliMain;
 import io.tidemark.cli.common.Terminal;
 import io.tidemark.junit.Tidemark;
@@ -96,7 +97,9 @@ class BackupCommandsTest {
         cluster.createTopic("tmp.a");
         produce(name, 100);
         assertThat(call("consume " + name + " --group readers --until end", "")).isZero();
-        assertThat(run(0, "create --exclude tmp.*")).contains("is complete", "private keys");
+        assertThat(run(0, "create --exclude tmp.*,typo"))
+                .contains("is complete", "private keys", "typo matches no topic")
+                .doesNotContain("tmp.* matches");
         assertThat(newest().topics()).extracting(Contents.Topic::name).doesNotContain("tmp.a", "__consumer_offsets");
         assertThat(newest().topicDefaults()).containsEntry("retention.ms", "604800000");
         assertThat(topic(name).settings()).containsEntry("retention.ms", "7200000");
@@ -106,10 +109,11 @@ class BackupCommandsTest {
 
         produce(name, 10);
         assertThat(json("create").get("newBytes").asLong()).isBetween(10_240L, 12_000L);
-        assertThat(run(0, "prune --keep 0s --dry-run")).contains("would delete 00000001-");
-        assertThat(json("list")).hasSize(2);
+        List<String> ids = json("list").findValuesAsText("id");
+        assertThat(run(0, "prune --keep 0s --dry-run")).contains("would delete " + ids.get(0));
+        assertThat(ids).hasSize(2);
         assertThat(json("prune --keep 0s").get("deleted")).hasSize(1);
-        assertThat(run(0, "verify --id 2")).contains("no damage");
+        assertThat(run(0, "verify --id " + Listing.number(ids.get(1)))).contains("no damage");
         assertThat(run(1, "verify --id 1")).contains("there is no backup 1");
 
         String pack = Store.open(folder.toString()).list("packs/").get(0).name();
@@ -168,5 +172,29 @@ class BackupCommandsTest {
             assertThat(run(1, verb)).contains("has no readable backup");
         }
         assertThat(folder.toFile().list()).containsExactly("thesis.txt");
+        folder = folder.resolve("catalogs");
+        assertThat(run(1, "list")).contains("no directory").doesNotContain("create");
+        Files.createDirectory(folder);
+        assertThat(run(1, "restore")).contains("the folder above");
+        assertThat(run(2, "restore -t a --exclude b")).contains("either");
+    }
+
+    @Test
+    void restoreLeavesOutTheTopicThatVerifyNames() throws IOException {
+        for (String topic : List.of("rotten", "sound")) {
+            cluster.createTopic(topic);
+        }
+        produce("rotten", 1);
+        String create = "create --exclude n*,tmp.*,moving";
+        run(0, create);
+        String pack = Store.open(folder.toString()).list("packs/").get(0).name();
+        produce("sound", 1);
+        run(0, create);
+        Files.writeString(folder.resolve(pack), "rot", StandardOpenOption.WRITE);
+        assertThat(run(1, "verify")).contains("damaged topics: rotten;").doesNotContain("sound");
+        assertThat(run(1, "restore --replace --yes")).contains(pack);
+        assertThat(run(0, "restore --replace --yes --start-over --exclude rot*,typo"))
+                .contains("restored 1 topic", "sound", "typo matches no topic");
+        assertThat(call("topic purge rotten --yes", "")).as("%s", err).isZero();
     }
 }

@@ -34,7 +34,7 @@ public final class LocalCuts {
     private static final long KEEP_MS = 30_000;
 
     private static final String STUCK =
-            "a commit cannot get all its markers; 'tidemark health' names the partitions in trouble";
+            "a commit cannot get all its markers; 'tidemark cluster health' names the partitions in trouble";
 
     /** Reads the offsets of the share groups, or of all other groups, that this broker coordinates. */
     public interface GroupReader {
