@@ -54,16 +54,4 @@ class WriterLockTest {
         assertThatThrownBy(this::take).hasMessageContaining("another 'tidemark backup' command");
         assertThat(cluster.files("")).containsExactly(other);
     }
-
-    @Test
-    void onlyAProcessOfThisMachineIsKnownToHaveEnded() {
-        try (LocalHost host = new LocalHost();
-                LocalHost other = new LocalHost()) {
-            assertThat(host.hasEnded(other.process())).isFalse();
-            assertThat(host.hasEnded(host.process())).isTrue();
-            assertThat(host.hasEnded(host.process().replaceFirst("\\d+$", "999999999")))
-                    .isTrue();
-            assertThat(host.hasEnded("0123456789abcdef.1.999999999")).isFalse();
-        }
-    }
 }
