@@ -1,6 +1,7 @@
 package io.tidemark.broker.sim;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,6 +27,14 @@ class EachKindOfSeedTest {
             for (long seed = first; seed < first + SEEDS; seed++) {
                 SimulationTest.keepsItsPromises(errors, seed);
             }
+        }
+    }
+
+    /** This seed has transactions and a restore. {@link BackupSeedsTest} runs more. */
+    @Test
+    void backupsAndRestoresKeepTheirPromises() {
+        try (ErrorLog errors = new ErrorLog()) {
+            SimulationTest.keepsItsPromises(errors, Mix.BACKUPS_FROM + 6);
         }
     }
 }
