@@ -14,10 +14,10 @@ final class SimCuts {
     private static final long LOOK_MICROS = 10_000;
 
     final CutDriver driver;
+    final LocalCuts local;
     private final Simulation sim;
     private final Process process;
     private final Chance chance;
-    private final LocalCuts local;
 
     SimCuts(Simulation sim, Process process, LocalCuts local, QuorumPort quorum, Chance chance) {
         this.sim = sim;

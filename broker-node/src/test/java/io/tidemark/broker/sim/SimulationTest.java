@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.core.cut.CutQuestion;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -58,5 +59,18 @@ class SimulationTest {
         assertThat(outcome.faults()).isZero();
         assertThat(outcome.uncleanElections()).isZero();
         assertThat(outcome.acknowledged()).isGreaterThan(300);
+    }
+
+    /** W5: a restarted leader named no partitions, so an atomic backup had them as empty. */
+    @Test
+    void brokerWithoutMetadataTakesNoPartInACut() {
+        Simulation sim = new Simulation(Mix.BACKUPS_FROM);
+        sim.machine(1).start();
+        Process broker = sim.machine(1).process();
+        while (!broker.listening()) {
+            assertThat(sim.queue().step(1_000_000)).isTrue();
+        }
+        assertThat(broker.cuts().local.answer(new CutQuestion(1, CutQuestion.Step.REHEARSE)))
+                .isCompletedExceptionally();
     }
 }

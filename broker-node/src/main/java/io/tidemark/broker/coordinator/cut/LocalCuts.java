@@ -74,6 +74,10 @@ public final class LocalCuts {
     }
 
     public CompletableFuture<Notes> answer(CutQuestion question) {
+        if (image.get().broker(brokerId) == null) {
+            // The process before this one may still count as a leader. Its partitions would be taken for empty (W5).
+            return CompletableFuture.failedFuture(Errors.BROKER_NOT_AVAILABLE.exception("this broker is starting"));
+        }
         long cut = question.cut();
         Attempt attempt = question.step() == CutQuestion.Step.REHEARSE ? begin(cut) : attempts.get(cut);
         if (attempt == null) {
