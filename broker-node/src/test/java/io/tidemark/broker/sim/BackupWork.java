@@ -175,6 +175,10 @@ final class BackupWork {
             kept.expirePack(chance);
         }
         long rate = sim.faultsGoOn() && chance.oneIn(5) ? chance.between(4_000, 30_000) : Long.MAX_VALUE;
+        if (rate < Long.MAX_VALUE) {
+            // At this rate a large cluster takes longer than the seed has. The next run continues without a limit.
+            ports.killAt(sim.calmFrom() + 10 * SECOND);
+        }
         BackupRun.create(
                 new BackupRun.Ports(backups, ports, ports, ports, new Meter(ports::nowMs), this::note),
                 new BackupRun.Choices(name -> false, rate, sizes));

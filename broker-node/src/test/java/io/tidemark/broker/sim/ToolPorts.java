@@ -57,6 +57,10 @@ final class ToolPorts implements Host, Brokers, Source, Destination.Orders {
 
     // ---- the machine ----
 
+    void killAt(long micros) {
+        sim.queue().at(micros, process::kill);
+    }
+
     @Override
     public long nowMs() {
         return sim.queue().mono().ms();
