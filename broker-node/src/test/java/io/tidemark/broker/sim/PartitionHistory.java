@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -109,7 +110,10 @@ final class PartitionHistory {
     /** Returns the copied and the exposed records in [from, to), as they were written. */
     List<StoredRecord> records(long from, long to) {
         List<StoredRecord> all = new ArrayList<>(isCopy() ? copied : List.of());
-        exposed.headMap(to).values().forEach(batch -> all.addAll(records.get(batch)));
+        // An unclean leader whose empty log starts inside a batch writes the rest of its offsets anew.
+        exposed.headMap(to)
+                .forEach((base, batch) -> all.addAll(StoredRecord.within(
+                        records.get(batch), from, Objects.requireNonNullElse(exposed.higherKey(base), to))));
         return StoredRecord.within(all, from, to);
     }
 
