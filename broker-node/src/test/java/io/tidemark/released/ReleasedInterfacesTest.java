@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>Set {@link Release#LAST}, and give the upgrade from the previous release a test in the ring "long".
  * </ol>
  */
-@Tag("cluster")
+@Tag("long")
 class ReleasedInterfacesTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
