@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the names of processes, by which a lock of a killed command is recognized. */
-@Tag("machine")
+@Tag("cluster")
 class LocalHostTest {
     @Test
     void onlyAProcessOfThisMachineIsKnownToHaveEnded() {
