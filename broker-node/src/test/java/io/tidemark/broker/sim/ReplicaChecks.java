@@ -458,7 +458,10 @@ final class ReplicaChecks {
     void seats(PartitionState state) {
         PartitionHistory history = checks.history(state.id());
         PartitionHistory.Batch last = history.lastExposed();
-        if (last == null || state.recovering() || checks.restores().mayBeTooLate(state.id())) {
+        if (last == null
+                || history.deleted()
+                || state.recovering()
+                || checks.restores().mayBeTooLate(state.id())) {
             // Only the new leader knows which records the unclean election has lost.
             return;
         }
