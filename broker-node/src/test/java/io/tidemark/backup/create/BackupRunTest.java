@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a run copies, drops and copies anew (W3, W5 to W8). */
+/** Checks which batches a run copies, drops and copies anew (W3, W5 to W8). */
 @Tag("core")
 class BackupRunTest {
     private final ScriptedCluster cluster = new ScriptedCluster();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What pruning deletes, and what it must leave (W8). */
+/** Checks which files a prune deletes, and which it must leave (W8). */
 @Tag("core")
 class PrunerTest {
     private ScriptedCluster cluster;

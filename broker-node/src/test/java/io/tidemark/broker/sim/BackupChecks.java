@@ -19,7 +19,7 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
     /** A leader's log at the beginning of a run. */
     record Size(int leaderEpoch, long bytes, long compactedTo) {}
 
-    /** What one run of the tool was told, and what was true then. */
+    /** Holds the answers that one run of the tool got, and the true log ends at that time. */
     static final class Run {
         final long beganMicros;
         final Map<PartitionId, Size> sizes = new HashMap<>();

@@ -35,7 +35,7 @@ final class ToolPorts implements Host, Brokers, Source, Destination.Orders {
     private static final long CUT_MICROS = 30_000_000;
     private static final long ORDER_MICROS = 2_000_000;
 
-    /** What the checks need to know of the backup that this process makes. */
+    /** The checks judge this process's backup by these facts. */
     final BackupChecks.Run run;
 
     private final Simulation sim;

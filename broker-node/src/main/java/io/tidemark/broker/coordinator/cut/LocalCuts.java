@@ -41,7 +41,7 @@ public final class LocalCuts {
         CompletableFuture<Notes.Groups> read(boolean share);
     }
 
-    /** What a leader says of one partition; one of the two is null. */
+    /** A leader's answer for one partition. Exactly one field is null. */
     private record Position(Cut.End end, Cut.Unreadable unreadable) {}
 
     /** The notes of one attempt so far. Its steps come one after the other, on any thread. */
