@@ -39,7 +39,14 @@ final class BackupCodec {
     }
 
     static CopyState copy(CopyStateP copy) {
-        return new CopyState(copy.getCopied(), copy.getFirstOwnEpoch(), copy.getRetentionFromMs(), copy.getForeign());
+        return new CopyState(
+                copy.getCopied() ? CopyState.Mode.COPIED : CopyState.Mode.WRITABLE,
+                copy.getFirstOwnEpoch(),
+                copy.getRetentionFromMs(),
+                copy.getForeign(),
+                false,
+                0,
+                CopyState.NO_CUT);
     }
 
     static LastBackupP of(LastBackup note) {

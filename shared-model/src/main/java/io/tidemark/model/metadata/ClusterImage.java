@@ -43,6 +43,7 @@ public final class ClusterImage {
             PersistentHashSet.empty(),
             ClusterDisks.EMPTY,
             BackupState.EMPTY,
+            Mirrors.EMPTY,
             0);
 
     private final long index;
@@ -69,6 +70,7 @@ public final class ClusterImage {
     private final ImSet<Integer> retiring;
     private final ClusterDisks disks;
     private final BackupState backups;
+    private final Mirrors mirrors;
     /** Sum of the digests of all brokers, topics, partitions, configuration values and levels of other features. */
     private final long valueDigest;
 
@@ -92,6 +94,7 @@ public final class ClusterImage {
             ImSet<Integer> retiring,
             ClusterDisks disks,
             BackupState backups,
+            Mirrors mirrors,
             long valueDigest) {
         this.index = index;
         this.tip = tip;
@@ -112,6 +115,7 @@ public final class ClusterImage {
         this.retiring = retiring;
         this.disks = disks;
         this.backups = backups;
+        this.mirrors = mirrors;
         this.valueDigest = valueDigest;
     }
 
@@ -151,6 +155,7 @@ public final class ClusterImage {
                 retiring,
                 EMPTY.disks,
                 EMPTY.backups,
+                EMPTY.mirrors,
                 0);
     }
 
@@ -165,6 +170,7 @@ public final class ClusterImage {
                 && retiring == earlier.retiring
                 && disks == earlier.disks
                 && backups == earlier.backups
+                && mirrors == earlier.mirrors
                 && level == earlier.level
                 && featureLevels == earlier.featureLevels;
     }
@@ -220,6 +226,7 @@ public final class ClusterImage {
                 + undo.digest()
                 + disks.digest()
                 + backups.digest()
+                + mirrors.digest()
                 + StateDigest.of("tip", tip)
                 + StateDigest.of("level", level)
                 + (historyId == 0 ? 0 : StateDigest.of("history", historyId))
@@ -278,6 +285,10 @@ public final class ClusterImage {
 
     public BackupState backups() {
         return backups;
+    }
+
+    public Mirrors mirrors() {
+        return mirrors;
     }
 
     public ClusterDisks disks() {

@@ -1,19 +1,45 @@
 package io.tidemark.model.metadata;
 
 /**
- * Records in a partition's state whether its log is, or began as, a copy of another log. A restore from a backup fills
- * a copied topic with unchanged batches, and then makes it writable. That change begins a leader epoch in all its
- * partitions, so a leader has one mode for life (M1).
+ * Records in a partition's state whether its log is, or began as, a copy of another log. A mirror or a restore from a backup
+ * fills a copied topic with unchanged batches, and then makes it writable. Each change of the mode begins a leader epoch in all
+ * partitions of the topic, so a leader has one mode for life (M1).
  *
- * @param copied true while the leader takes batches from a source, and none from producers
  * @param firstOwnEpoch the leader epoch in which the partition became writable; batches of lower epochs are copied
  *     (M23). 0 while the partition is copied, and if it never was
  * @param retentionFromMs the wall-clock time until which retention rests after the copy (W10)
  * @param foreign true if the log may have batches from the producers of another cluster (M21)
+ * @param mirrored true if a mirror made the last copy, and not a restore; stays true after the switch
+ * @param rewoundEpoch the leader epoch that the last rewind began, or 0 (M18)
+ * @param cutAt the offset to which a leader must cut its log before it declares itself recovered; else {@link #NO_CUT}
  */
-public record CopyState(boolean copied, int firstOwnEpoch, long retentionFromMs, boolean foreign) {
+public record CopyState(
+        Mode mode,
+        int firstOwnEpoch,
+        long retentionFromMs,
+        boolean foreign,
+        boolean mirrored,
+        int rewoundEpoch,
+        long cutAt) {
+    /** Says from whom a leader takes batches. Records store the ordinal. */
+    public enum Mode {
+        WRITABLE,
+        /** The leader takes batches from a source, and none from producers. */
+        COPIED,
+        /** The leader takes only the markers of transactions (M27). */
+        SEALED
+    }
+
+    public static final long NO_CUT = -1;
+
+    /** The distance of a copy's leader epoch from the source's. Consumers ignore a leader of a lower epoch (M11). */
+    public static final int EPOCH_LEAD = 1_000;
+
+    /** The state of a partition that a mirror has created. */
+    public static final CopyState MIRRORED = new CopyState(Mode.COPIED, 0, 0, true, true, 0, NO_CUT);
+
     /** The state of a partition that has always been writable. */
-    public static final CopyState NONE = new CopyState(false, 0, 0, false);
+    public static final CopyState NONE = new CopyState(Mode.WRITABLE, 0, 0, false, false, 0, NO_CUT);
 
     /**
      * Producer ids from here on lie in a range that their cluster has drawn at random. Lower ones were counted from 0,
@@ -26,23 +52,48 @@ public record CopyState(boolean copied, int firstOwnEpoch, long retentionFromMs,
         return level >= MetadataLevel.BACKUPS ? FIRST_UNIQUE_PRODUCER_ID : 0;
     }
 
-    /** Returns the state of a new copied partition. */
+    /** Returns the state of a partition that a restore has created. */
     public static CopyState begun(boolean foreign) {
-        return new CopyState(true, 0, 0, foreign);
+        return new CopyState(Mode.COPIED, 0, 0, foreign, false, 0, NO_CUT);
     }
 
     /** Returns the state of this partition once it is writable. */
     public CopyState ended(int leaderEpoch, long restUntilMs) {
-        return new CopyState(false, leaderEpoch, restUntilMs, foreign);
+        return new CopyState(Mode.WRITABLE, leaderEpoch, restUntilMs, foreign, mirrored, rewoundEpoch, NO_CUT);
     }
 
-    /** True if the partition has always been writable. */
+    /** Returns the state after a mirror has set the mode, in that new leader epoch. */
+    public CopyState in(Mode next, int leaderEpoch) {
+        if (next == Mode.COPIED) {
+            return MIRRORED.rewound(rewoundEpoch, cutAt);
+        }
+        return new CopyState(
+                next, copied() ? leaderEpoch : firstOwnEpoch, retentionFromMs, foreign, mirrored, rewoundEpoch, NO_CUT);
+    }
+
+    public CopyState rewound(int leaderEpoch, long offset) {
+        return new CopyState(mode, firstOwnEpoch, retentionFromMs, foreign, mirrored, leaderEpoch, offset);
+    }
+
+    public boolean copied() {
+        return mode == Mode.COPIED;
+    }
+
+    public boolean sealed() {
+        return mode == Mode.SEALED;
+    }
+
+    public boolean writable() {
+        return mode == Mode.WRITABLE;
+    }
+
+    /** True if the partition is writable, and was never copied. */
     public boolean isNone() {
-        return !copied && firstOwnEpoch == 0 && retentionFromMs == 0 && !foreign;
+        return writable() && firstOwnEpoch == 0 && retentionFromMs == 0 && !foreign;
     }
 
     public boolean retentionRests(long wallMs) {
-        return copied || (retentionFromMs > 0 && wallMs < retentionFromMs);
+        return copied() || (retentionFromMs > 0 && wallMs < retentionFromMs);
     }
 
     /** True if copied batches may have this id although another producer wrote them. */

@@ -31,6 +31,7 @@ public final class ImageBuilder {
     private ImSet<Integer> retiring;
     private ClusterDisks disks;
     private BackupState backups;
+    private Mirrors mirrors;
     private long valueDigest;
 
     public ImageBuilder(ClusterImage image, long index) {
@@ -53,6 +54,7 @@ public final class ImageBuilder {
         this.retiring = image.retiring();
         this.disks = image.disks();
         this.backups = image.backups();
+        this.mirrors = image.mirrors();
         this.valueDigest = image.valueDigest();
     }
 
@@ -83,6 +85,7 @@ public final class ImageBuilder {
                 retiring,
                 disks,
                 backups,
+                mirrors,
                 valueDigest);
     }
 
@@ -144,6 +147,11 @@ public final class ImageBuilder {
         backups = backups.with(topic, key);
     }
 
+    /** Restores one of {@link Mirrors#asRecords}. */
+    public void restoreMirrors(MetadataRecord.OfMirror record) {
+        mirrors = mirrors.with(record);
+    }
+
     public void restoreRetiring(int broker) {
         retire(broker, true);
     }
@@ -188,6 +196,8 @@ public final class ImageBuilder {
             applyUndo(ofUndo);
         } else if (record instanceof MetadataRecord.OfRestore ofRestore) {
             applyRestore(ofRestore);
+        } else if (record instanceof MetadataRecord.OfMirror ofMirror) {
+            applyMirror(ofMirror);
         } else if (record instanceof MetadataRecord.BackupNoted noted) {
             backups = backups.with(noted.note());
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
@@ -208,6 +218,7 @@ public final class ImageBuilder {
         if (record instanceof MetadataRecord.TopicHidden hiding) {
             rename(topic, HiddenName.of(topic.id()));
             undo = undo.hidden(hiding, topic.name());
+            mirrors = mirrors.without(topic.id());
             backups = backups.without(topic.id());
         } else if (record instanceof MetadataRecord.TopicRestored restored) {
             rename(topic, restored.name());
@@ -239,6 +250,26 @@ public final class ImageBuilder {
         }
     }
 
+    private void applyMirror(MetadataRecord.OfMirror record) {
+        if (record instanceof MetadataRecord.ModeSet set) {
+            TopicState topic = topics.get(set.topicId());
+            Check.that(topic != null, "unknown topic %s", set.topicId());
+            topic.partitions().forEach(state -> setMode(state, set));
+        } else if (record instanceof MetadataRecord.PartitionRewound rewound) {
+            PartitionState state = require(new PartitionId(rewound.topicId(), rewound.partition()));
+            put(state.withCopy(state.copy().rewound(state.leaderEpoch(), rewound.offset()), state.leaderEpoch()));
+        } else {
+            mirrors = mirrors.with(record);
+        }
+    }
+
+    private void setMode(PartitionState before, MetadataRecord.ModeSet set) {
+        PartitionState next = changed(before, sameLeader(before));
+        int epoch = Math.max(next.leaderEpoch(), set.leastEpoch());
+        next = next.withCopy(next.copy().in(set.mode(), epoch), epoch);
+        put(next.copy().copied() ? next.withHistory(LeaderHistory.NONE) : next);
+    }
+
     /** The new leader epochs end the requests that wait under the old name. */
     private void rename(TopicState topic, String name) {
         Check.that(topic.hidden() != HiddenName.is(name), "a topic is hidden and restored in turns: %s", name);
@@ -264,13 +295,20 @@ public final class ImageBuilder {
     }
 
     private void change(MetadataRecord.PartitionChanged changed) {
-        PartitionState before = require(changed.id());
+        put(changed(require(changed.id()), changed));
+    }
+
+    private PartitionState changed(PartitionState before, MetadataRecord.PartitionChanged changed) {
         PartitionState after = before.with(changed);
         // The records of a copied partition have the source's epochs, which say nothing about elections here (M10).
         if (level >= MetadataLevel.LOG_COMPARISON && !before.copy().copied()) {
             after = after.withHistory(before.history().after(before, after, changed.longerLog()));
         }
-        put(after.withMinIsr(minIsrOf(after)));
+        CopyState copy = after.copy();
+        if (copy.cutAt() != CopyState.NO_CUT && !after.recovering()) {
+            after = after.withCopy(copy.rewound(copy.rewoundEpoch(), CopyState.NO_CUT), after.leaderEpoch());
+        }
+        return after.withMinIsr(minIsrOf(after));
     }
 
     private void finalizeLevel(String feature, int newLevel) {
@@ -346,6 +384,7 @@ public final class ImageBuilder {
         leave(topic);
         undo = undo.without(id);
         backups = backups.without(id);
+        mirrors = mirrors.without(id);
     }
 
     /** Removes the topic under its present name, and returns its configuration. The indices keep its partitions. */

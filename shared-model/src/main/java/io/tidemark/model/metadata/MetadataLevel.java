@@ -100,6 +100,9 @@ public final class MetadataLevel {
     /** The cut and the note of a backup, copied topics, and producer ids from a range of the cluster's own (M21). */
     public static final int BACKUPS = 5;
 
+    /** Adds mirrors of other clusters, and sealed topics. */
+    public static final int MIRRORS = BACKUPS;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level can be neither backed up nor restored into; null if it can. */

@@ -208,4 +208,35 @@ public sealed interface MetadataRecord {
 
     /** Takes a topic out of {@link BackupState#restores}. */
     record RestoreFinished(TopicId topicId) implements OfRestore {}
+
+    /** The records of mirrors. They need {@link MetadataLevel#MIRRORS}. */
+    sealed interface OfMirror extends MetadataRecord {}
+
+    /** Creates or replaces a mirror. */
+    record MirrorSet(Mirror mirror) implements OfMirror {}
+
+    /** Removes a mirror, and the ties of its topics. */
+    record MirrorRemoved(String name) implements OfMirror {}
+
+    /** The records of mirrors that are about one topic. */
+    sealed interface OfMirrorTopic extends OfMirror {
+        TopicId topicId();
+    }
+
+    /** Creates or replaces the tie of a topic to its mirror. */
+    record TopicMirrored(MirroredTopic topic) implements OfMirrorTopic {
+        @Override
+        public TopicId topicId() {
+            return topic.id();
+        }
+    }
+
+    /** Sets the mode of a topic, and begins a leader epoch of at least {@code leastEpoch} in each partition (M1, M11). */
+    record ModeSet(TopicId topicId, CopyState.Mode mode, int leastEpoch) implements OfMirrorTopic {}
+
+    /** Follows the change that leaves the leader of a copied partition alone in the ISR, and says where it cuts (M18). */
+    record PartitionRewound(TopicId topicId, int partition, long offset) implements OfMirrorTopic {}
+
+    /** Notes the name and the version of a {@link MirrorOrder.Seal}, so that an earlier one is refused if it comes late. */
+    record SealOrdered(TopicId topicId, String by, long version) implements OfMirrorTopic {}
 }

@@ -26,6 +26,9 @@ public final class OwnResource {
     /** Takes a {@link BackupOrder}, and describes as a list of {@link BackupOrder.Target}. */
     public static final String BACKUP = "~backup";
 
+    /** Takes a {@link MirrorOrder}, and describes as a {@link MirrorView}. */
+    public static final String MIRROR = "~mirror";
+
     /** Describes as a {@link BalanceReport}. */
     public static final String BALANCE = "~balance";
     /** These take the id of a broker. */

@@ -305,6 +305,6 @@ public record PartitionState(
     public String toString() {
         return "M{L=" + leader + " LE=" + leaderEpoch + " PE=" + partitionEpoch + " ISR=" + isr + " ELR=" + elr
                 + " LKE=" + lastKnownElr + (waiting().isEmpty() ? "" : " UNPROVEN=" + waiting())
-                + (recovering ? " RECOVERING" : "") + (copy.copied() ? " COPIED" : "") + "}";
+                + (recovering ? " RECOVERING" : "") + (copy.writable() ? "" : " " + copy.mode()) + "}";
     }
 }

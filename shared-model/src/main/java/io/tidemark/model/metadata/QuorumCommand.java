@@ -302,6 +302,9 @@ public sealed interface QuorumCommand {
 
     record FinishRestore(String key, String client) implements OfBackup {}
 
+    /** Carries an order of the mirror tool or of the driver. Needs {@link MetadataLevel#MIRRORS}. */
+    record OrderMirror(MirrorOrder order, String client) implements QuorumCommand {}
+
     /** The moves of the balancer that have the same cause (R7.111). */
     record MoveReplicas(List<ReplicaMove> moves, String why) implements QuorumCommand, Duty {}
 

@@ -87,10 +87,13 @@ final class StateDigest {
         }
         CopyState copy = partition.copy();
         if (!copy.isNone()) {
-            hasher.putBoolean(copy.copied())
+            hasher.putByte((byte) copy.mode().ordinal())
                     .putInt(copy.firstOwnEpoch())
                     .putLong(copy.retentionFromMs())
                     .putBoolean(copy.foreign());
+        }
+        if (copy.mirrored()) {
+            hasher.putInt(copy.rewoundEpoch()).putLong(copy.cutAt());
         }
         if (partition.history().uncommittedFrom() >= 0) {
             hasher.putInt(partition.history().uncommittedFrom());
@@ -108,6 +111,47 @@ final class StateDigest {
         put(hasher, resource.name());
         put(hasher, key);
         put(hasher, value);
+        return hasher.hash().asLong();
+    }
+
+    /** Like the next two methods, returns 0 for null. */
+    static long of(Mirror mirror) {
+        if (mirror == null) {
+            return 0;
+        }
+        Mirror.Settings settings = mirror.settings();
+        return ofTexts(
+                'm',
+                mirror.name(),
+                mirror.id(),
+                mirror.version(),
+                mirror.phase().ordinal(),
+                mirror.sinceMs(),
+                mirror.fence(),
+                mirror.dropped(),
+                settings.sourceClusterId(),
+                settings.patterns(),
+                settings.rate(),
+                settings.replicationFactor(),
+                settings.configs(),
+                settings.acls());
+    }
+
+    static long of(MirroredTopic topic) {
+        return topic == null
+                ? 0
+                : ofTexts('t', topic.id(), topic.mirror(), topic.sourceId(), topic.caughtUpMs(), topic.forks());
+    }
+
+    static long of(MetadataRecord.SealOrdered seal) {
+        return seal == null ? 0 : ofTexts('s', seal.topicId(), seal.by(), seal.version());
+    }
+
+    private static long ofTexts(char kind, Object... values) {
+        Hasher hasher = start(kind);
+        for (Object value : values) {
+            put(hasher, value.toString());
+        }
         return hasher.hash().asLong();
     }
 

@@ -19,7 +19,13 @@ public record TopicState(String name, TopicId id, ImList<PartitionState> partiti
 
     /** True while the topic takes its batches from a source (M1). */
     public boolean copied() {
-        return !partitions.isEmpty() && partitions.get(0).copy().copied();
+        return mode() == CopyState.Mode.COPIED;
+    }
+
+    public CopyState.Mode mode() {
+        return partitions.isEmpty()
+                ? CopyState.Mode.WRITABLE
+                : partitions.get(0).copy().mode();
     }
 
     /** True if the topic was deleted, and can be restored. */

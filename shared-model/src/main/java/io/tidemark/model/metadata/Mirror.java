@@ -1,0 +1,163 @@
+package io.tidemark.model.metadata;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * A mirror as the metadata holds it: the standing order to copy topics from another cluster, the source, with equal
+ * offsets. Leaders and the driver read it from the image, and {@link MirrorOrder}s change it (M2).
+ *
+ * @param id random; tells this mirror from an earlier one with the same name, and marks the ACLs that it has created
+ * @param version rises whenever this value changes or a topic leaves the mirror, so that a late order changes nothing
+ * @param sinceMs the wall-clock time at which the phase began
+ * @param fence the tool's note on how it has fenced the source, from which any later run can lift the fence; or empty
+ * @param dropped the names of topics that match, but that a user has taken out
+ */
+public record Mirror(
+        String name,
+        long id,
+        long version,
+        Settings settings,
+        Phase phase,
+        long sinceMs,
+        String fence,
+        List<String> dropped) {
+    /** The version that an order names for a mirror that does not exist. */
+    public static final long NO_VERSION = 0;
+
+    /** The name of a mirror is also that of a file on every broker. */
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+
+    private static final Set<String> BROKERS_TOPICS = Set.of(
+            "__consumer_offsets",
+            "__transaction_state",
+            "__share_group_state",
+            "__cluster_metadata",
+            "__remote_log_metadata");
+
+    /** Where a mirror stands. Records store the ordinal. */
+    public enum Phase {
+        COPYING,
+        /** A planned switch runs. Records are still copied. */
+        SWITCHING,
+        /** A planned switch has made the topics writable. */
+        SWITCHED,
+        /** A forced switch has made the topics writable. */
+        FORCED,
+        /** The topics are sealed, while the tool checks that nothing was written after the planned switch. */
+        UNDOING,
+        /** The controllers were recovered from an image that may lack a switch. Nothing is copied until a new start. */
+        HALTED;
+
+        /** True while leaders fetch from the source. */
+        public boolean fetches() {
+            return this == COPYING || this == SWITCHING;
+        }
+
+        /** True if the topics are no longer copied. */
+        public boolean switched() {
+            return this == SWITCHED || this == FORCED || this == UNDOING;
+        }
+    }
+
+    /**
+     * The choices of the user who has started the mirror.
+     *
+     * @param patterns names of topics, in which * stands for any text
+     * @param rate the most bytes that the copy fetches in a second; 0 for no limit
+     * @param replicationFactor that of new copies; -1 for the cluster's default
+     * @param configs topic settings that new copies get in place of the source's
+     * @param acls true if the source's ACLs are copied
+     */
+    public record Settings(
+            String sourceClusterId,
+            List<String> patterns,
+            long rate,
+            int replicationFactor,
+            Map<String, String> configs,
+            boolean acls) {
+        public Settings {
+            patterns = List.copyOf(patterns);
+            configs = ImmutableSortedMap.copyOf(configs);
+        }
+
+        /** True if a pattern matches the topic, and it is none of the brokers' internal ones. */
+        public boolean matches(String topic) {
+            return !BROKERS_TOPICS.contains(topic) && patterns.stream().anyMatch(pattern -> matches(pattern, topic));
+        }
+
+        /** A regular expression with many stars could take hours. */
+        private static boolean matches(String pattern, String topic) {
+            String[] parts = pattern.split("\\*", -1);
+            int last = parts.length - 1;
+            if (last == 0 || !topic.startsWith(parts[0])) {
+                return pattern.equals(topic);
+            }
+            int from = parts[0].length();
+            for (int i = 1; i < last; i++) {
+                int found = topic.indexOf(parts[i], from);
+                if (found < 0) {
+                    return false;
+                }
+                from = found + parts[i].length();
+            }
+            return topic.substring(from).endsWith(parts[last]);
+        }
+
+        /** True if a copy with these settings keeps its own value of the key, whatever the source has (M6). */
+        public boolean isLocal(String key, Map<String, String> ofCopy) {
+            return configs.containsKey(key)
+                    || key.equals(ClusterImage.MIN_ISR_KEY)
+                    || key.endsWith(".throttled.replicas")
+                    || key.startsWith("remote.")
+                    || key.startsWith("local.retention.")
+                    || key.equals(Deletion.RETENTION)
+                    || key.equals(Protection.KEY)
+                    || (Protection.isIn(ofCopy) && Protection.PINNED.contains(key));
+        }
+
+        /** Returns the settings of a copy that follows the source's. The source can set the protection, but not lift it. */
+        public Map<String, String> followed(Map<String, String> ofCopy, Map<String, String> ofSource) {
+            Map<String, String> after = new TreeMap<>(ofCopy);
+            after.keySet().removeIf(key -> !isLocal(key, ofCopy));
+            after.putAll(Maps.filterKeys(ofSource, key -> !isLocal(key, ofCopy)));
+            if (Protection.isIn(ofSource)) {
+                // A user who has lifted the protection here has left the value false.
+                after.putIfAbsent(Protection.KEY, "true");
+            }
+            return after;
+        }
+    }
+
+    public Mirror {
+        dropped = List.copyOf(dropped);
+    }
+
+    /** Returns why no mirror can have this name, or null. */
+    public static String nameProblem(String name) {
+        return NAME.matcher(name).matches()
+                ? null
+                : "the name of a mirror has 1 to 100 letters, digits, dots, dashes and underscores, and begins with a letter or digit";
+    }
+
+    /** True if the mirror copies a source topic of this name. */
+    public boolean matches(String topic) {
+        return settings.matches(topic) && !dropped.contains(topic);
+    }
+
+    /** True while new topics, settings and ACLs are copied. They rest while a fence may stand, or it would be copied (M26). */
+    public boolean copiesSettings() {
+        return phase == Phase.COPYING && fence.isEmpty();
+    }
+
+    /** Returns the ACLs that this mirror has created. */
+    public List<Acl> aclsIn(AccessState access) {
+        return List.copyOf(Maps.filterKeys(access.acls(), acl -> acl.getMostSignificantBits() == id)
+                .values());
+    }
+}

@@ -1,0 +1,71 @@
+package io.tidemark.model.metadata;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The description of {@link OwnResource#MIRROR}: the part of one broker's image on which the mirror tool decides its orders.
+ *
+ * @param topics also those without a mirror, in the order of their names
+ */
+public record MirrorView(List<Mirror> mirrors, List<Topic> topics) {
+    /**
+     * A local topic. The lists go by partition.
+     *
+     * @param mirror empty without a mirror; for this and the next three values see {@link MirroredTopic}
+     */
+    public record Topic(
+            String name,
+            String id,
+            CopyState.Mode mode,
+            String mirror,
+            String sourceId,
+            long caughtUpMs,
+            List<Long> forks,
+            List<Integer> leaderEpochs,
+            List<Integer> firstOwnEpochs) {
+        /** Grows with every leader epoch that a partition begins. */
+        public long epochSum() {
+            return leaderEpochs.stream().mapToLong(Integer::longValue).sum();
+        }
+    }
+
+    /** @param visible true for the names of the topics that the reader may see */
+    public static MirrorView of(ClusterImage image, Predicate<String> visible) {
+        return new MirrorView(
+                image.mirrors().all(),
+                image.topics().values().stream()
+                        .filter(topic -> visible.test(topic.name()))
+                        .map(topic -> topic(topic, image.mirrors().topic(topic.id())))
+                        .sorted(Comparator.comparing(Topic::name))
+                        .toList());
+    }
+
+    private static Topic topic(TopicState topic, MirroredTopic tie) {
+        return new Topic(
+                topic.name(),
+                topic.id().toString(),
+                topic.mode(),
+                tie == null ? "" : tie.mirror(),
+                tie == null ? "" : tie.sourceId().toString(),
+                tie == null ? 0 : tie.caughtUpMs(),
+                tie == null ? List.of() : tie.forks(),
+                topic.partitions().stream().map(PartitionState::leaderEpoch).toList(),
+                topic.partitions().stream()
+                        .map(state -> state.copy().firstOwnEpoch())
+                        .toList());
+    }
+
+    /** The mirror with that name, or null. */
+    public Mirror named(String name) {
+        return mirrors.stream()
+                .filter(mirror -> mirror.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    public List<Topic> topicsOf(String mirror) {
+        return topics.stream().filter(topic -> topic.mirror().equals(mirror)).toList();
+    }
+}
