@@ -6,8 +6,6 @@ import io.tidemark.drill.plan.Drill;
 import io.tidemark.node.ClientSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,10 +18,6 @@ import java.util.stream.IntStream;
 
 /** Creates the cluster that a drill needs in a directory of its own, or uses a running cluster that the user named. */
 final class ClusterMaker {
-    /** Below the range from which the system takes ports for outgoing connections. */
-    private static final int FIRST_PORT = 20_000;
-
-    private static final int LAST_PORT = 29_000;
     private static final int CONTROLLER_PORTS = 10;
     /** The script for a real Kafka always runs this many brokers and controllers. */
     private static final int KAFKA_NODES = 3;
@@ -120,7 +114,7 @@ final class ClusterMaker {
     }
 
     static String inventory(ClusterPlan plan, Surroundings surroundings) {
-        int port = freePorts();
+        int port = FreePorts.block();
         StringBuilder lines = new StringBuilder();
         for (int node : plan.layout().nodes()) {
             boolean controller = node >= ClusterPlan.FIRST_CONTROLLER;
@@ -194,7 +188,7 @@ final class ClusterMaker {
                 "--data",
                 data.toString(),
                 "--port",
-                Integer.toString(freePorts())));
+                Integer.toString(FreePorts.block())));
         script.addAll(kafkaOptions);
         if (surroundings.hasNetwork()) {
             for (int node : plan.layout().nodes()) {
@@ -257,30 +251,6 @@ final class ClusterMaker {
     private List<String> words(String script, Path inventory, Path data) {
         return List.of(
                 scripts.resolve(script).toString(), "--inventory", inventory.toString(), "--data", data.toString());
-    }
-
-    /**
-     * Returns the first of twenty consecutive free ports. Those 1000, 2000 and 3000 above them are free too: nodes use
-     * them for health and metrics, and for the other listeners of a secured broker.
-     */
-    private static int freePorts() {
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int first = ThreadLocalRandom.current().nextInt(FIRST_PORT / 20, LAST_PORT / 20) * 20;
-            if (IntStream.range(first, first + 20)
-                    .flatMap(port -> IntStream.of(port, port + 1_000, port + 2_000, port + 3_000))
-                    .allMatch(ClusterMaker::isFree)) {
-                return first;
-            }
-        }
-        throw new DrillException("no free ports from " + FIRST_PORT + " to " + LAST_PORT);
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     private static void write(Path file, String text) {
