@@ -75,6 +75,7 @@ class ArchitectureTest {
             "app",
             "health",
             "api",
+            "mirror",
             "coordinator",
             "net",
             "disks",
@@ -259,6 +260,7 @@ class ArchitectureTest {
                         BROKER + "net..",
                         BROKER + "disks..",
                         BROKER + "coordinator..",
+                        BROKER + "mirror..",
                         BROKER + "api..",
                         BROKER + "health..",
                         BROKER + "app..")
@@ -284,7 +286,7 @@ class ArchitectureTest {
                 .check(MAIN);
         uses("coordinator.cut", with(PARTITIONS, "core.cut", "coordinator.*")).check(MAIN);
         for (String api : List.of("api", "api.records", "api.admin", "api.groups", "api.transactions", "api.share")) {
-            uses(api, with(PARTITIONS, "api", "security.access", "net", "disks", "coordinator.*"))
+            uses(api, with(PARTITIONS, "api", "security.access", "net", "disks", "mirror", "coordinator.*"))
                     .check(MAIN);
         }
         // Reads the state of running parts, and changes nothing.

@@ -11,6 +11,7 @@ import java.util.Set;
  *
  * @param nodeId 0 or more
  * @param roles contains BROKER
+ * @param mirrorSources the directory with the client properties for the source of each mirror
  * @param voters the known controllers, at least one
  * @param rpc transport to the controllers; must be the same as theirs
  * @param rack {@code broker.rack}
@@ -23,6 +24,7 @@ public record BrokerConfig(
         int nodeId,
         Set<NodeRole> roles,
         DiskConfig disks,
+        Path mirrorSources,
         Listeners listeners,
         List<QuorumVoter> voters,
         QuorumRpc rpc,
@@ -76,10 +78,12 @@ public record BrokerConfig(
         reader.oneOf("ssl.engine");
         SecurityConfig security = SecurityConfig.read(reader, listeners.bound());
         IgnoredSecurity.refuse(reader, listeners.bound());
+        DiskConfig disks = DiskConfig.read(reader);
         return new BrokerConfig(
                 nodeId,
                 roles,
-                DiskConfig.read(reader),
+                disks,
+                DataPaths.mirrorSources(reader, disks.directories()),
                 listeners,
                 voters,
                 QuorumRpc.read(reader, voters),

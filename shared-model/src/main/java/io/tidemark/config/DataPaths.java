@@ -43,6 +43,11 @@ final class DataPaths {
                         .orElse(STAND_IN);
     }
 
+    /** Reads {@code mirror.sources.dir}, which defaults to a folder in the broker's first directory. */
+    static Path mirrorSources(ConfigReader reader, List<Path> ofBroker) {
+        return reader.value("mirror.sources.dir", ofBroker.get(0).resolve("mirror-sources"), DataPaths::parse);
+    }
+
     private static List<Path> parseAll(String text) {
         List<Path> paths =
                 DiskConfig.ENTRIES.splitToStream(text).map(DataPaths::parse).toList();

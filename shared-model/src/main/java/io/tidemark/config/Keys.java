@@ -242,6 +242,9 @@ public final class Keys {
                 number("log.dir.rebuild.delay.ms", 600_000, -1, MAX_LONG)
                         .says(
                                 "Milliseconds until the replicas of a failed disk are rebuilt on the others, -1 for never."),
+                text("mirror.sources.dir", null)
+                        .says("Directory with the client properties of each mirror's source, as NAME.properties;"
+                                + " by default mirror-sources in the first of log.dirs."),
                 flag("log.dir.balance.enable", true)
                         .dynamic()
                         .says("Whether a broker moves replicas from a full disk to an emptier one."),

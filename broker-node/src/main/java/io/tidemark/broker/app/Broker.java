@@ -131,6 +131,7 @@ public final class Broker {
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new CutWiring(broker, quorum.link(), loops, coordinators, network));
+        parts.add(new MirrorWiring(broker, partitions, network));
         parts.add(new TelemetryWiring(broker));
         LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
         FigureWiring figures = parts.add(new FigureWiring(broker, partitions, coordinators, network));

@@ -1,6 +1,5 @@
 package io.tidemark.broker.app;
 
-import com.google.common.base.Throwables;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.TlsEngines;
 import io.tidemark.broker.net.peer.PeerSecurity;
@@ -80,13 +79,7 @@ final class SecuredListeners implements MetricSource {
         } catch (ConfigException e) {
             reasons = e.problems();
         } catch (RuntimeException e) {
-            String reason = String.valueOf(
-                    (e instanceof IllegalArgumentException ? e : Throwables.getRootCause(e)).getMessage());
-            // Kafka's parser quotes the word at which it stops, and that may be a password.
-            reasons = List.of(
-                    reason.contains("in JAAS config")
-                            ? "sasl.jaas.config is not valid; expected: MODULE required name=\"value\" ...;"
-                            : reason);
+            reasons = List.of(Logins.inWords(e));
         }
         reasons.forEach(reason -> problems.add("the listener " + listener.name() + ": " + reason));
         return null;

@@ -63,6 +63,9 @@ public final class TlsEngines implements AutoCloseable {
     private final String wanted;
     private final PeerCertificates peers;
 
+    /** False if no listener uses these engines. */
+    private final boolean accepts;
+
     /** The addresses of brokers with which BoringSSL has failed, perhaps because of the kind of their key. */
     private final Set<String> needJdk = ConcurrentHashMap.newKeySet();
 
@@ -75,6 +78,16 @@ public final class TlsEngines implements AutoCloseable {
      * @param keys the values that {@code certificates} was opened with
      */
     public TlsEngines(Certificates certificates, Map<String, String> keys) {
+        this(certificates, keys, true);
+    }
+
+    /** Returns engines that only connect, to the brokers of another cluster. They need no certificate of their own. */
+    public static TlsEngines ofClient(Certificates certificates, Map<String, String> keys) {
+        return new TlsEngines(certificates, keys, false);
+    }
+
+    private TlsEngines(Certificates certificates, Map<String, String> keys, boolean accepts) {
+        this.accepts = accepts;
         this.certificates = certificates;
         this.clientAuth = switch (keys.getOrDefault("ssl.client.auth", "none").toLowerCase(Locale.ROOT)) {
             case "required" -> ClientAuth.REQUIRE;
@@ -84,7 +97,7 @@ public final class TlsEngines implements AutoCloseable {
         };
         this.hostCheck = keys.getOrDefault("ssl.endpoint.identification.algorithm", "https");
         KeyMaterial material = certificates.material();
-        if (material.plugIn() == null && material.key() == null) {
+        if (accepts && material.plugIn() == null && material.key() == null) {
             throw new IllegalArgumentException("ssl.keystore.location is missing: the listener needs a certificate");
         }
         this.wanted = keys.getOrDefault("ssl.engine", "auto");
@@ -117,6 +130,11 @@ public final class TlsEngines implements AutoCloseable {
     }
 
     private Contexts create(KeyMaterial material) {
+        SslContext jdkClient =
+                client(SslProvider.JDK, SslContextBuilder.forClient().keyManager(certificates.keyManager()));
+        if (!accepts) {
+            return new Contexts(material, null, null, null, jdkClient);
+        }
         String obstacle = obstacleToNative(material);
         boolean usesNative = obstacle == null;
         boolean anyClientKey = clientAuth != ClientAuth.NONE && !wanted.equals("native");
@@ -135,7 +153,7 @@ public final class TlsEngines implements AutoCloseable {
                 !usesNative || anyClientKey
                         ? server(SslProvider.JDK, SslContextBuilder.forServer(certificates.keyManager()))
                         : null,
-                client(SslProvider.JDK, SslContextBuilder.forClient().keyManager(certificates.keyManager())));
+                jdkClient);
     }
 
     private void logChoice(String obstacle, boolean anyClientKey) {

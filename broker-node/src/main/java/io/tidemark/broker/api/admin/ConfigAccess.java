@@ -18,7 +18,7 @@ final class ConfigAccess {
     private static final Pattern SECRET = Pattern.compile("password|passphrase|secret|jaas\\.config$|keystore\\.key$");
 
     private static final Pattern CLASS_OR_PATH = Pattern.compile(
-            "(^|\\.)(class|classes|class\\.name|reporters|providers|location|path|file|dirs|log\\.dir|url)$"
+            "(^|\\.)(class|classes|class\\.name|reporters|providers|location|path|file|dirs|(log|sources)\\.dir|url)$"
                     + "|^config\\.providers\\.");
 
     private ConfigAccess() {}

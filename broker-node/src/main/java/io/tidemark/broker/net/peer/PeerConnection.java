@@ -72,6 +72,7 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
     private boolean unflushed;
     private boolean timed;
     private int correlationId;
+    private long reads;
     private Throwable end;
 
     private record Pending(RequestHeader header, PeerCallback callback, MonoTime deadline) {}
@@ -133,6 +134,11 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
     @Override
     public boolean usable() {
         return end == null;
+    }
+
+    @Override
+    public long reads() {
+        return reads;
     }
 
     public Endpoint endpoint() {
@@ -267,7 +273,8 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
             }
             InetAddress address = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
             login = new PeerLogin(
-                    logins.login(new Remote(endpoint.host(), address, Optional.empty())),
+                    logins,
+                    new Remote(endpoint.host(), address, Optional.empty()),
                     ctx.channel(),
                     PeerConnection.this::established,
                     PeerConnection.this::fail);
@@ -276,6 +283,7 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
+            reads++;
             boolean plain = settings.security().tls() == null;
             if (plain) {
                 host.readStarts(); // TLS may deliver bytes outside a read

@@ -13,6 +13,11 @@ public interface PeerLink {
     /** Sends a request in the version it was built for. The callback is never called from within this method. */
     void send(AbstractRequest request, PeerCallback callback);
 
+    /** Returns a number that grows while a response arrives in parts, which tells a slow link from a silent one. */
+    default long reads() {
+        return 0;
+    }
+
     /** Closes the connection; pending requests fail. */
     void close();
 }

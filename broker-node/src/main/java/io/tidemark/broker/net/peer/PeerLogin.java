@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.tidemark.broker.security.login.Login;
 import io.tidemark.broker.security.login.Logins;
+import io.tidemark.broker.security.login.Remote;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -13,6 +14,7 @@ import java.util.function.Supplier;
 
 /** Logs this broker in at another one, and again before the session ends (U4.5). Called on the event loop only. */
 final class PeerLogin {
+    private final Logins logins;
     private final Login login;
     private final Channel channel;
     private final Runnable succeeded;
@@ -21,8 +23,9 @@ final class PeerLogin {
     /** As of {@link System#nanoTime}; null if the session never ends. */
     private Long renewAt;
 
-    PeerLogin(Login login, Channel channel, Runnable succeeded, Consumer<Throwable> failed) {
-        this.login = login;
+    PeerLogin(Logins logins, Remote remote, Channel channel, Runnable succeeded, Consumer<Throwable> failed) {
+        this.logins = logins;
+        this.login = logins.login(remote);
         this.channel = channel;
         this.succeeded = succeeded;
         this.failed = failed;
@@ -58,8 +61,7 @@ final class PeerLogin {
 
     private void stepped(Login.Step step) {
         if (step instanceof Login.Failed failure) {
-            failed.accept(new IOException(
-                    "this broker cannot log in (sasl.mechanism.inter.broker.protocol): " + failure.reason()));
+            failed.accept(new IOException("this broker cannot log in (" + logins.ownKey() + "): " + failure.reason()));
             return;
         }
         if (step.send().length > 0) {

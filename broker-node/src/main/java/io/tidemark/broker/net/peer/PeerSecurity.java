@@ -4,7 +4,7 @@ import io.tidemark.broker.net.TlsEngines;
 import io.tidemark.broker.security.login.Logins;
 
 /**
- * The client's half of the inter-broker listener's protocol (U4.5).
+ * The client's half of the inter-broker listener's protocol (U4.5), or of the protocol of a mirror's source.
  *
  * @param tls null without TLS
  * @param logins null without SASL

@@ -33,8 +33,8 @@ final class LoginRules {
 
     private LoginRules() {}
 
-    /** Returns the values for Kafka's classes. Throws IllegalArgumentException if the listener must not start. */
-    static Map<String, Object> values(ListenerValues listener, boolean server) {
+    /** Allows only Kafka's login modules and that of Kerberos, unless the operator has named others. */
+    static void restrictModules() {
         if (System.getProperty(ALLOWED_MODULES) == null) {
             System.setProperty(
                     ALLOWED_MODULES,
@@ -45,6 +45,11 @@ final class LoginRules {
                             OAuthBearerLoginModule.class.getName(),
                             "com.sun.security.auth.module.Krb5LoginModule"));
         }
+    }
+
+    /** Returns the values for Kafka's classes. Throws IllegalArgumentException if the listener must not start. */
+    static Map<String, Object> values(ListenerValues listener, boolean server) {
+        restrictModules();
         List<String> mechanisms = listener.mechanisms();
         if (mechanisms.isEmpty()) {
             throw new IllegalArgumentException("sasl.enabled.mechanisms is empty; name one, such as SCRAM-SHA-512");

@@ -1,5 +1,6 @@
 package io.tidemark.broker.security.login;
 
+import com.google.common.base.Throwables;
 import io.tidemark.model.metadata.AccessState;
 import io.tidemark.node.Threads;
 import java.nio.channels.SelectionKey;
@@ -31,8 +32,8 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * Creates the logins of one listener, or those of this broker at that listener of other brokers. This is the only class
- * that creates Kafka's internal authenticators (U2.1). Thread-safe.
+ * Creates the logins of one listener, or those of this broker at that listener of other brokers or at the source of a
+ * mirror. This is the only class that creates Kafka's internal authenticators (U2.1). Thread-safe.
  */
 public final class Logins implements AutoCloseable {
     private static final int THREADS = 4;
@@ -68,6 +69,25 @@ public final class Logins implements AutoCloseable {
         builder.configure(values);
     }
 
+    private Logins(Map<String, ?> client) {
+        this.listener = null;
+        this.principals = null;
+        this.users = null;
+        String mechanism = (String) client.get("sasl.mechanism");
+        this.builder = new Builder(Map.of(mechanism, JaasContext.loadClientContext(client)), null, mechanism, null);
+        builder.configure(client);
+    }
+
+    /**
+     * Returns the logins of this broker at another cluster. Blocks and throws like {@link #ofClients}.
+     *
+     * @param client the typed values of a Kafka client
+     */
+    public static Logins atSource(Map<String, ?> client) {
+        LoginRules.restrictModules();
+        return new Logins(client);
+    }
+
     /**
      * Returns the logins of a listener's clients. Blocks. Throws IllegalArgumentException or KafkaException if the
      * listener's keys cannot be used.
@@ -97,6 +117,22 @@ public final class Logins implements AutoCloseable {
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(MAX_WAITING),
                 Threads.numberedDaemons(name));
+    }
+
+    /** Returns the key that the user should check if this broker's own login fails. */
+    public String ownKey() {
+        return listener == null ? "sasl.jaas.config" : "sasl.mechanism.inter.broker.protocol";
+    }
+
+    /** Explains why keys of TLS or of logins cannot be used, without a secret. */
+    public static String inWords(RuntimeException failure) {
+        String reason = String.valueOf(
+                (failure instanceof IllegalArgumentException ? failure : Throwables.getRootCause(failure))
+                        .getMessage());
+        // Kafka's parser quotes the word at which it stops, and that may be a password.
+        return reason.contains("in JAAS config")
+                ? "sasl.jaas.config is not valid; expected: MODULE required name=\"value\" ...;"
+                : reason;
     }
 
     /** Returns a login that has not begun. */

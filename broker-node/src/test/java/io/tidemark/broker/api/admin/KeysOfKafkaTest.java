@@ -41,6 +41,7 @@ class KeysOfKafkaTest {
             "log.dir.reserve.bytes",
             "log.durability",
             "log.scrub.interval.ms",
+            "mirror.sources.dir",
             "replica.slow.time.min.ms",
             "request.slow.ms",
             "security.strict",
