@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.api.admin.AdminApis;
 import io.tidemark.broker.api.admin.BackupHandler;
 import io.tidemark.broker.api.admin.DeletedTopicsHandler;
+import io.tidemark.broker.api.admin.MirrorHandler;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.OwnResource;
@@ -41,5 +42,6 @@ record AdminWiring(
         long offsetsMs = coordinators.groupConfigs().offsetsRetentionMs();
         registry.resources().register(OwnResource.DELETED, new DeletedTopicsHandler(broker.image(), offsetsMs));
         registry.resources().register(OwnResource.BACKUP, new BackupHandler(broker.image(), offsetsMs));
+        registry.resources().register(OwnResource.MIRROR, new MirrorHandler(broker.image()));
     }
 }

@@ -31,14 +31,11 @@ import java.util.TreeMap;
  * a restore (W9). Such a topic stays hidden while the tool fills it, so no client sees a part of it. Lives for one command.
  */
 final class BackupDecisions {
-    /** The distance of a copy's first leader epoch from the source's. Consumers ignore a leader of a lower epoch (M11). */
-    static final int EPOCH_LEAD = 1_000;
-
     /** Leaves half of the leader epochs to the copy. */
-    private static final int MAX_SOURCE_EPOCH = Integer.MAX_VALUE / 2;
+    static final int MAX_SOURCE_EPOCH = Integer.MAX_VALUE / 2;
 
     /** Keeps a wrong number from filling the heap of every node, entry after entry. */
-    private static final int MAX_PARTITIONS = 200_000;
+    static final int MAX_PARTITIONS = 200_000;
 
     /** This much text takes the {@link #room} of one partition, because an entry is limited in bytes too (R7.98). */
     private static final int CHARACTERS_PER_PARTITION = 100;
@@ -222,7 +219,7 @@ final class BackupDecisions {
                         .mapToInt(PartitionState::leaderEpoch)
                         .max()
                         .orElse(0);
-        int epoch = Math.max(copy.sourceEpoch(), seenEpoch) + EPOCH_LEAD;
+        int epoch = Math.max(copy.sourceEpoch(), seenEpoch) + CopyState.EPOCH_LEAD;
         CopyState state = CopyState.begun(copy.sourceHistory() == 0 || copy.sourceHistory() != image.historyId());
         creation.placed(id, present, count, copy.replicationFactor(), List.of())
                 .forEach(first -> records.add(new MetadataRecord.PartitionCreated(first.withCopy(state, epoch))));
@@ -243,10 +240,7 @@ final class BackupDecisions {
             Problem problem = Undo.nameProblem(image, names, name, command.replace(), context.settings());
             if (problem != null) {
                 return problem;
-            } else if (checked.getValue()
-                    != topic.partitions().stream()
-                            .mapToLong(PartitionState::leaderEpoch)
-                            .sum()) {
+            } else if (checked.getValue() != topic.epochSum()) {
                 return new Problem(
                         ErrorCode.FENCED_LEADER_EPOCH,
                         "a partition of " + name

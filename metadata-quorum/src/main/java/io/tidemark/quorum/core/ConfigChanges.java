@@ -145,6 +145,9 @@ final class ConfigChanges {
             keys.forEach(key -> after.computeIfPresent(key, (same, value) -> stored(resource, key, value)));
             problem = ofTopic ? ProtectionRules.problem(image, resource.name(), before, after) : null;
         }
+        if (problem == null && ofTopic) {
+            problem = MirroredTopicRules.problem(image, image.topic(resource.name()), before, after);
+        }
         if (problem == null) {
             record(resource, before, after);
         }
@@ -289,15 +292,18 @@ final class ConfigChanges {
     }
 
     private void record(ConfigResource resource, Map<String, String> before, Map<String, String> after) {
+        for (String key : differing(before, after)) {
+            records.add(new ConfigSet(resource, key, after.get(key)));
+            uncleanAllowed |= key.equals(RecoveryStrategy.UNCLEAN_KEY) || key.equals(RecoveryStrategy.KEY);
+        }
+    }
+
+    /** Returns the keys that are set, changed or removed, in order. */
+    static Set<String> differing(Map<String, String> before, Map<String, String> after) {
         Set<String> keys = new TreeSet<>(before.keySet());
         keys.addAll(after.keySet());
-        for (String key : keys) {
-            String value = after.get(key);
-            if (value == null ? before.containsKey(key) : !value.equals(before.get(key))) {
-                records.add(new ConfigSet(resource, key, value));
-                uncleanAllowed |= key.equals(RecoveryStrategy.UNCLEAN_KEY) || key.equals(RecoveryStrategy.KEY);
-            }
-        }
+        keys.removeIf(key -> Objects.equals(before.get(key), after.get(key)));
+        return keys;
     }
 
     private static Problem invalid(String message) {

@@ -75,6 +75,8 @@ public final class Controller {
             return Undo.save(pending, save);
         } else if (command instanceof QuorumCommand.OfBackup ofBackup) {
             return BackupDecisions.decide(pending, ofBackup, context);
+        } else if (command instanceof QuorumCommand.OrderMirror mirror) {
+            return MirrorDecisions.decide(pending, mirror, context);
         } else if (command instanceof QuorumCommand.MoveReplicas moves) {
             return BalancerMoves.decide(pending, moves, context);
         } else if (command instanceof QuorumCommand.RetireBroker retire) {

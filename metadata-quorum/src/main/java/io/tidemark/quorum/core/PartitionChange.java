@@ -34,6 +34,7 @@ final class PartitionChange {
     private boolean always;
     private boolean namingLeader;
     private boolean longerLog;
+    private boolean rewinding;
     private Placing placing;
     private boolean sourceGone;
 
@@ -153,6 +154,12 @@ final class PartitionChange {
         return targetIsr(List.of(replica)).floor(Floor.UNKNOWN);
     }
 
+    /** Elects the leader again as if uncleanly, because it will cut committed records that the others still have (M18). */
+    PartitionChange rewinding() {
+        rewinding = true;
+        return targetIsr(List.of(before.leader()));
+    }
+
     Optional<PartitionChanged> build() {
         List<Integer> isr =
                 targetIsr.stream().filter(target.replicas()::contains).toList();
@@ -162,14 +169,15 @@ final class PartitionChange {
         Seats.Beside beside = seats.beside(isr, after.replicas(), minIsr);
         LeaderElection.Outcome elected =
                 LeaderElection.elect(mode, after.replicas(), isr, beside, before.leader(), acceptable);
+        boolean unclean = elected.unclean() || rewinding;
         boolean seatless = elected.leader() != PartitionState.NO_LEADER && !isr.contains(elected.leader());
         if (seatless) {
             isr = List.of(elected.leader()); // R7.37 from the ELR, R7.38 unclean
         }
-        beside = elected.unclean() ? Seats.Beside.NONE : seats.beside(isr, after.replicas(), minIsr);
+        beside = unclean ? Seats.Beside.NONE : seats.beside(isr, after.replicas(), minIsr);
         boolean replicaLeaves = !after.replicas().containsAll(before.replicas());
-        boolean namesLeader = elected.leader() != before.leader() || elected.unclean() || replicaLeaves || namingLeader;
-        boolean nowRecovering = recovering || elected.unclean();
+        boolean namesLeader = elected.leader() != before.leader() || unclean || replicaLeaves || namingLeader;
+        boolean nowRecovering = recovering || unclean;
         List<Integer> lastKnown = lastKnown(elected.leader(), after.replicas(), beside.lost());
         PartitionChanged change = new PartitionChanged(
                 before.id(),
@@ -181,7 +189,7 @@ final class PartitionChange {
                 after.replicas().equals(before.replicas()) ? null : after.replicas(),
                 sameMembers(after.adding(), before.adding()) ? null : after.adding(),
                 sameMembers(after.removing(), before.removing()) ? null : after.removing(),
-                floorAfter(isr, elected.unclean()),
+                floorAfter(isr, unclean),
                 beside.reports().equals(before.unproven()) ? null : beside.reports(),
                 longerLog,
                 placed.pinned() == before.placing().pinned()

@@ -3,6 +3,7 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionCreated;
@@ -64,6 +65,9 @@ final class PartitionGrowth {
             return new Problem(
                     ErrorCode.INVALID_PARTITIONS,
                     topic.name() + " keeps its number of partitions. To spread the load, reassign its partitions");
+        }
+        if (topic.mode() != CopyState.Mode.WRITABLE) {
+            return MirroredTopicRules.unlessWritable(image, topic, "get more partitions");
         }
         int more = wanted.count() - topic.partitions().size();
         if (more <= 0) {

@@ -3,9 +3,9 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
-import io.tidemark.model.metadata.MetadataRecord.TopicDeleted;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.QuorumCommand.DeleteTopics;
 import io.tidemark.model.metadata.QuorumReply;
@@ -41,10 +41,11 @@ final class TopicDeletion {
             } else if (Protection.covers(image, topic.name())) {
                 results.add(new Problem(ErrorCode.POLICY_VIOLATION, Protection.refusal(topic.name(), "be deleted"))
                         .row(topic.name(), topic.id()));
+            } else if (topic.mode() != CopyState.Mode.WRITABLE) {
+                results.add(MirroredTopicRules.unlessWritable(image, topic, "be deleted")
+                        .row(topic.name(), topic.id()));
             } else {
-                long keptMs = Undo.retentionMs(image, topic.name());
-                records.add(
-                        keptMs > 0 ? Undo.hide(topic, keptMs, command.client(), now) : new TopicDeleted(topic.id()));
+                records.add(Undo.delete(image, topic, command.client(), now));
                 results.add(new Topics.Result(
                         topic.name(), topic.id(), topic.partitions().size(), -1, ErrorCode.NONE, ""));
             }

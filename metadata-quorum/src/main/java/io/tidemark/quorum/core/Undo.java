@@ -36,6 +36,12 @@ final class Undo {
                 : Long.parseLong(Objects.requireNonNullElse(TopicConfigRules.stored(Deletion.RETENTION, set), "0"));
     }
 
+    /** Hides the topic, or erases it if it has no undo retention. */
+    static MetadataRecord delete(ClusterImage image, TopicState topic, String client, WallTime now) {
+        long keptMs = retentionMs(image, topic.name());
+        return keptMs > 0 ? hide(topic, keptMs, client, now) : new MetadataRecord.TopicDeleted(topic.id());
+    }
+
     static MetadataRecord hide(TopicState topic, long keptMs, String client, WallTime now) {
         return new MetadataRecord.TopicHidden(topic.id(), now.ms(), client, after(now, keptMs));
     }
@@ -107,7 +113,7 @@ final class Undo {
         }
         return Protection.covers(image, name)
                 ? new Problem(ErrorCode.POLICY_VIOLATION, Protection.refusal(name, "be replaced"))
-                : null;
+                : MirroredTopicRules.unlessWritable(image, image.topic(name), "be replaced");
     }
 
     private static boolean isCurrent(ClusterImage image, Deletion.Ref ref) {

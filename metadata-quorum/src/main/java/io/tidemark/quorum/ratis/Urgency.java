@@ -16,6 +16,8 @@ final class Urgency {
                 || record instanceof MetadataRecord.BrokerUnfenced
                 || record instanceof MetadataRecord.TopicHidden
                 || record instanceof MetadataRecord.TopicRestored
+                || record instanceof MetadataRecord.ModeSet
+                || record instanceof MetadataRecord.MirrorSet
                 || record instanceof MetadataRecord.BrokerShuttingDown
                 || record instanceof MetadataRecord.PartitionChanged change
                         && (change.leader() != null || change.isr() != null);

@@ -82,7 +82,7 @@ class BackupDecisionsTest {
         begin("k", false, copy("a", 2));
         PartitionState copied = copies().get(0).partition(1);
         assertThat(c.image.topic("a")).isNull();
-        assertThat(copied.leaderEpoch()).isEqualTo(SOURCE_EPOCH + BackupDecisions.EPOCH_LEAD);
+        assertThat(copied.leaderEpoch()).isEqualTo(SOURCE_EPOCH + CopyState.EPOCH_LEAD);
         assertThat(copied.minIsr()).isEqualTo(2);
         assertThat(c.image.shares().of(1).replicas()).isEqualTo(3);
         snapshotHoldsTheSameState();

@@ -4,7 +4,6 @@ import com.google.common.collect.Lists;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.codec.proto.BeginRestoreP;
 import io.tidemark.model.codec.proto.CopyEndedP;
-import io.tidemark.model.codec.proto.CopyStateP;
 import io.tidemark.model.codec.proto.DoneP;
 import io.tidemark.model.codec.proto.EpochSumP;
 import io.tidemark.model.codec.proto.FinishRestoreP;
@@ -17,7 +16,6 @@ import io.tidemark.model.codec.proto.RestoreBegunP;
 import io.tidemark.model.codec.proto.RestoreRecordP;
 import io.tidemark.model.codec.proto.RestoreUserP;
 import io.tidemark.model.metadata.BackupOrder;
-import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -28,26 +26,6 @@ import java.util.Map;
 /** Encodes and decodes the records, commands and values of backups and their restores. */
 final class BackupCodec {
     private BackupCodec() {}
-
-    static CopyStateP of(CopyState copy) {
-        return CopyStateP.newBuilder()
-                .setCopied(copy.copied())
-                .setFirstOwnEpoch(copy.firstOwnEpoch())
-                .setRetentionFromMs(copy.retentionFromMs())
-                .setForeign(copy.foreign())
-                .build();
-    }
-
-    static CopyState copy(CopyStateP copy) {
-        return new CopyState(
-                copy.getCopied() ? CopyState.Mode.COPIED : CopyState.Mode.WRITABLE,
-                copy.getFirstOwnEpoch(),
-                copy.getRetentionFromMs(),
-                copy.getForeign(),
-                false,
-                0,
-                CopyState.NO_CUT);
-    }
 
     static LastBackupP of(LastBackup note) {
         return LastBackupP.newBuilder()

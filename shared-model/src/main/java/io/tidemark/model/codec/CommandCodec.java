@@ -128,6 +128,8 @@ public final class CommandCodec {
             builder.setSaveOffsets(UndoCodec.of(save.topicId(), save.offsets()));
         } else if (command instanceof QuorumCommand.OfBackup ofBackup) {
             BackupCodec.set(builder, ofBackup);
+        } else if (command instanceof QuorumCommand.OrderMirror mirror) {
+            builder.setOrderMirror(MirrorOrderCodec.of(mirror));
         } else if (command instanceof QuorumCommand.MoveReplicas moves) {
             builder.setMoveReplicas(BalanceCodec.of(moves));
         } else if (command instanceof QuorumCommand.RetireBroker retire) {
@@ -203,6 +205,7 @@ public final class CommandCodec {
             case NAME_TOPICS -> BackupCodec.command(command.getNameTopics());
             case FINISH_RESTORE -> BackupCodec.command(command.getFinishRestore());
             case RESTORE_USER -> BackupCodec.command(command.getRestoreUser());
+            case ORDER_MIRROR -> MirrorOrderCodec.command(command.getOrderMirror());
             case MOVE_REPLICAS -> BalanceCodec.moves(command.getMoveReplicas());
             case RETIRE_BROKER ->
                 new QuorumCommand.RetireBroker(

@@ -132,6 +132,8 @@ public final class RecordCodec {
             builder.setUndo(UndoCodec.of(ofUndo));
         } else if (record instanceof MetadataRecord.OfRestore ofRestore) {
             builder.setRestore(BackupCodec.of(ofRestore));
+        } else if (record instanceof MetadataRecord.OfMirror ofMirror) {
+            builder.setMirror(MirrorCodec.of(ofMirror));
         } else if (record instanceof MetadataRecord.BackupNoted noted) {
             builder.setBackupNoted(BackupCodec.of(noted.note()));
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
@@ -187,6 +189,7 @@ public final class RecordCodec {
             case DISKS -> DiskCodec.record(record.getDisks());
             case UNDO -> UndoCodec.record(record.getUndo());
             case RESTORE -> BackupCodec.record(record.getRestore());
+            case MIRROR -> MirrorCodec.record(record.getMirror());
             case BACKUP_NOTED -> new MetadataRecord.BackupNoted(BackupCodec.last(record.getBackupNoted()));
             case BROKER_RETIRING ->
                 new MetadataRecord.BrokerRetiring(
@@ -304,7 +307,7 @@ public final class RecordCodec {
             builder.setPlacing(BalanceCodec.of(state.placing()));
         }
         if (!state.copy().isNone()) {
-            builder.setCopy(BackupCodec.of(state.copy()));
+            builder.setCopy(MirrorCodec.of(state.copy()));
         }
         if (state.history().uncommittedFrom() != -1) {
             builder.setUncommittedFrom(state.history().uncommittedFrom());
@@ -334,7 +337,7 @@ public final class RecordCodec {
                         state.getElectionsList().stream().map(Protos::election).toList(),
                         state.hasUncommittedFrom() ? state.getUncommittedFrom() : -1),
                 state.hasPlacing() ? BalanceCodec.placing(state.getPlacing()) : Placing.FREE,
-                state.hasCopy() ? BackupCodec.copy(state.getCopy()) : CopyState.NONE);
+                state.hasCopy() ? MirrorCodec.copy(state.getCopy()) : CopyState.NONE);
     }
 
     private static PartitionChangedP of(MetadataRecord.PartitionChanged change) {

@@ -69,6 +69,7 @@ public final class SnapshotCodec {
                 .forEach((topic, key) -> builder.addRestores(UnfinishedRestoreP.newBuilder()
                         .setTopic(Protos.of(topic))
                         .setKey(key)));
+        image.mirrors().asRecords(record -> builder.addMirrors(MirrorCodec.of(record)));
         image.retiring().forEach(builder::addRetiring);
         image.disks().asRecords(record -> builder.addDisks(DiskCodec.of(record)));
         image.access().asRecords(record -> builder.addAccess(AccessCodec.of(record)));
@@ -110,6 +111,7 @@ public final class SnapshotCodec {
         }
         snapshot.getRestoresList()
                 .forEach(one -> builder.restoreUnfinished(Protos.topicId(one.getTopic()), one.getKey()));
+        snapshot.getMirrorsList().forEach(record -> builder.restoreMirrors(MirrorCodec.record(record)));
         snapshot.getRetiringList().forEach(builder::restoreRetiring);
         snapshot.getDisksList().forEach(record -> builder.restore(DiskCodec.record(record)));
         snapshot.getAccessList().forEach(record -> builder.restoreAccess(AccessCodec.record(record)));

@@ -110,6 +110,11 @@ public final class MetadataLevel {
         return lacks("backups and their restores", BACKUPS, level);
     }
 
+    /** Explains why a cluster of that level can neither have a mirror nor be sealed; null if it can. */
+    public static String mirrorProblem(int level) {
+        return lacks("mirrors", MIRRORS, level);
+    }
+
     /** Explains why a cluster of that level knows only one directory of each broker; null if it knows all. */
     public static String disksProblem(int level) {
         return lacks("several or cordoned log.dirs", DISKS, level);

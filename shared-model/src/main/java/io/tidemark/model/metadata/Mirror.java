@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -69,7 +70,7 @@ public record Mirror(
      * The choices of the user who has started the mirror.
      *
      * @param patterns names of topics, in which * stands for any text
-     * @param rate the most bytes that the copy fetches in a second; 0 for no limit
+     * @param rate the most bytes that each broker fetches in a second; 0 for no limit
      * @param replicationFactor that of new copies; -1 for the cluster's default
      * @param configs topic settings that new copies get in place of the source's
      * @param acls true if the source's ACLs are copied
@@ -159,5 +160,28 @@ public record Mirror(
     public List<Acl> aclsIn(AccessState access) {
         return List.copyOf(Maps.filterKeys(access.acls(), acl -> acl.getMostSignificantBits() == id)
                 .values());
+    }
+
+    /** Returns this mirror for a reader who may see only some topics. The note of the fence may name any, so it is left out. */
+    public Mirror naming(Predicate<String> visible) {
+        List<String> patterns = settings.patterns.stream()
+                .filter(pattern -> pattern.contains("*") || visible.test(pattern))
+                .toList();
+        Settings shown = new Settings(
+                settings.sourceClusterId,
+                patterns,
+                settings.rate,
+                settings.replicationFactor,
+                settings.configs,
+                settings.acls);
+        return new Mirror(
+                name,
+                id,
+                version,
+                shown,
+                phase,
+                sinceMs,
+                "",
+                dropped.stream().filter(visible).toList());
     }
 }

@@ -14,6 +14,7 @@ public record MirrorView(List<Mirror> mirrors, List<Topic> topics) {
      * A local topic. The lists go by partition.
      *
      * @param mirror empty without a mirror; for this and the next three values see {@link MirroredTopic}
+     * @param sealedBy the name in the last {@link MirrorOrder.Seal} for the topic, or empty; {@code sealVersion} is its version
      */
     public record Topic(
             String name,
@@ -24,7 +25,9 @@ public record MirrorView(List<Mirror> mirrors, List<Topic> topics) {
             long caughtUpMs,
             List<Long> forks,
             List<Integer> leaderEpochs,
-            List<Integer> firstOwnEpochs) {
+            List<Integer> firstOwnEpochs,
+            String sealedBy,
+            long sealVersion) {
         /** Grows with every leader epoch that a partition begins. */
         public long epochSum() {
             return leaderEpochs.stream().mapToLong(Integer::longValue).sum();
@@ -37,12 +40,14 @@ public record MirrorView(List<Mirror> mirrors, List<Topic> topics) {
                 image.mirrors().all(),
                 image.topics().values().stream()
                         .filter(topic -> visible.test(topic.name()))
-                        .map(topic -> topic(topic, image.mirrors().topic(topic.id())))
+                        .map(topic -> topic(topic, image.mirrors()))
                         .sorted(Comparator.comparing(Topic::name))
                         .toList());
     }
 
-    private static Topic topic(TopicState topic, MirroredTopic tie) {
+    private static Topic topic(TopicState topic, Mirrors mirrors) {
+        MirroredTopic tie = mirrors.topic(topic.id());
+        MetadataRecord.SealOrdered seal = mirrors.seal(topic.id());
         return new Topic(
                 topic.name(),
                 topic.id().toString(),
@@ -54,7 +59,9 @@ public record MirrorView(List<Mirror> mirrors, List<Topic> topics) {
                 topic.partitions().stream().map(PartitionState::leaderEpoch).toList(),
                 topic.partitions().stream()
                         .map(state -> state.copy().firstOwnEpoch())
-                        .toList());
+                        .toList(),
+                seal == null ? "" : seal.by(),
+                seal == null ? 0 : seal.version());
     }
 
     /** The mirror with that name, or null. */

@@ -33,6 +33,11 @@ public record TopicState(String name, TopicId id, ImList<PartitionState> partiti
         return hidden() && !copied();
     }
 
+    /** Grows with every leader epoch that a partition begins. */
+    public long epochSum() {
+        return partitions.stream().mapToLong(PartitionState::leaderEpoch).sum();
+    }
+
     /** The partition with that number, or null. */
     public PartitionState partition(int number) {
         return number >= 0 && number < partitions.size() ? partitions.get(number) : null;

@@ -1,10 +1,5 @@
 package io.tidemark.broker.api.admin;
 
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Preconditions;
 import com.google.common.base.Utf8;
 import io.tidemark.broker.api.OwnHandler;
@@ -19,7 +14,6 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.SavedOffset;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.ScramSecrets;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -40,14 +33,6 @@ import org.apache.kafka.common.protocol.Errors;
 public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs) implements OwnHandler {
     /** The most rows that a node sends in one command. */
     private static final int MAX_ROWS = 10_000;
-
-    /** Loads Jackson's classes at the first order. Every field must be present, and no value null. */
-    private static final class Mapper {
-        static final ObjectMapper JSON = JsonMapper.builder()
-                .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
-                .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-                .build();
-    }
 
     /** The description names topics, so it needs the same right as the orders. */
     @Override
@@ -88,16 +73,7 @@ public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs) imple
 
     @Override
     public QuorumCommand order(Rights rights, String client, String verb, String value) {
-        Class<?> kind = Stream.of(BackupOrder.class.getPermittedSubclasses())
-                .filter(one -> one.getSimpleName().equals(verb))
-                .findFirst()
-                .orElseThrow(() -> Errors.INVALID_REQUEST.exception(
-                        OwnResource.BACKUP + " takes only the orders of 'tidemark backup'"));
-        try {
-            return command((BackupOrder) Mapper.JSON.readValue(value, kind), client);
-        } catch (IOException | IllegalArgumentException e) {
-            throw Errors.INVALID_REQUEST.exception("the order " + verb + " is invalid: " + e.getMessage());
-        }
+        return JsonOrders.command(BackupOrder.class, OwnResource.BACKUP, verb, value, order -> command(order, client));
     }
 
     /** Translates an order. Throws IllegalArgumentException if no controller could accept it. */
@@ -119,10 +95,8 @@ public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs) imple
         } else if (order instanceof BackupOrder.User user) {
             checkText(user.name());
             return new QuorumCommand.RestoreUser(user.credential(), ScramSecrets.random(), client);
-        } else if (order instanceof BackupOrder.Finish finish) {
-            return new QuorumCommand.FinishRestore(finish.key(), client);
         }
-        throw new IllegalArgumentException("it is empty");
+        return new QuorumCommand.FinishRestore(((BackupOrder.Finish) order).key(), client);
     }
 
     private static void checkRows(int rows) {
@@ -137,7 +111,7 @@ public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs) imple
 
     private QuorumCommand save(TopicId id, List<SavedOffset> offsets) {
         TopicState topic = images.get().anyTopic(id);
-        if (topic == null || !topic.copied()) {
+        if (topic == null || !topic.copied() || !topic.hidden()) {
             throw Errors.UNKNOWN_TOPIC_ID.exception("this broker knows no restore that fills the topic " + id);
         }
         return new QuorumCommand.SaveOffsets(

@@ -146,8 +146,9 @@ final class MetadataHandler implements ApiHandler {
                 response.topics().add(topic(topic, view, request, rights));
             } else {
                 boolean valid = Topic.isValid(name);
-                // internal topics are created by the code that uses them, with their own settings
-                if (valid && !Topic.isInternal(name)) {
+                // internal topics are created by the code that uses them, with their own settings, and copies by their
+                // mirror
+                if (valid && !Topic.isInternal(name) && !view.image().mirrors().reserves(name)) {
                     missing.add(name);
                 }
                 Errors error = valid ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;

@@ -53,6 +53,9 @@ public final class StreamsTopics {
         for (CreatableTopic topic : topics) {
             if (!CreateTopicsHandler.mayCreate(call.rights(), topic.name())) {
                 reasons.put(topic.name(), "the client needs CREATE on the topic or on the cluster");
+            } else if (image.get().mirrors().reserves(topic.name())) {
+                reasons.put(
+                        topic.name(), "a mirror copies topics of this name; switch it, or create the topic yourself");
             }
         }
         if (!reasons.isEmpty()) {

@@ -1,0 +1,199 @@
+package io.tidemark.quorum.core;
+
+import static io.tidemark.quorum.core.MirrorChange.require;
+
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.AccessState;
+import io.tidemark.model.metadata.Acl;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.CopyState;
+import io.tidemark.model.metadata.CopyState.Mode;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.Mirror.Phase;
+import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
+import io.tidemark.model.metadata.MirroredTopic;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.QuorumReply.Rows.Row;
+import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Decides the orders of a mirror's driver, which keep the copies in line with the source: topics, partitions, leader epochs,
+ * settings and ACLs (M5, M6, M11, M20). They leave the mirror's version as it is. Lives for one command.
+ */
+final class MirrorFollowing {
+    private final MirrorChange change;
+    private final ClusterImage image;
+    private final Mirror mirror;
+    private final TopicCreation creation;
+    private final TopicNameRules names = new TopicNameRules();
+
+    /** The topics that the mirror has, with those of this entry. */
+    private int topics;
+
+    /** True if the order needs a further entry. */
+    private boolean unfinished;
+
+    MirrorFollowing(MirrorChange change) {
+        this.change = change;
+        this.image = change.image;
+        this.mirror = change.mirror;
+        this.creation = new TopicCreation(image, change.context, change.records);
+        this.topics = change.topics().size();
+    }
+
+    QuorumReply follow(List<SourceTopic> sources) {
+        change.requirePhase(Phase.COPYING, Phase.SWITCHING);
+        sources.forEach(source -> change.requireOnce(source.name()));
+        List<Row> rows = new ArrayList<>();
+        for (SourceTopic source : sources) {
+            if (room() <= 0) {
+                unfinished = true;
+                break;
+            }
+            try {
+                follow(source, image.topic(source.name()), MirrorChange.lead(source.name(), source.leaderEpoch()));
+                rows.add(Row.DONE);
+            } catch (MirrorChange.Refusal refusal) {
+                // The earlier steps for this topic stay: a setting that is refused must not hold its records up.
+                rows.add(new Row(refusal.error, refusal.getMessage()));
+            }
+        }
+        return unfinished
+                ? new QuorumReply.Refused(ErrorCode.UNFINISHED, "the topics need a further entry")
+                : new QuorumReply.Rows(rows);
+    }
+
+    /** The records that this entry may still get. The limit bounds its size, and the time of one decision (R7.98). */
+    private int room() {
+        return EntryBound.USUAL.changes() - change.records.size();
+    }
+
+    private void follow(SourceTopic source, TopicState copy, int epoch) {
+        TopicId sourceId = MirrorChange.id(source.id());
+        require(
+                source.partitions() > 0 && source.partitions() <= BackupDecisions.MAX_PARTITIONS,
+                "a copy has 1 to %s partitions",
+                BackupDecisions.MAX_PARTITIONS);
+        if (copy == null) {
+            if (mirror.copiesSettings()) {
+                create(source, sourceId, epoch);
+            }
+            return;
+        }
+        require(
+                change.has(copy),
+                ErrorCode.TOPIC_ALREADY_EXISTS,
+                "this cluster has another topic %s; delete it, or drop the name from the mirror",
+                copy.name());
+        require(
+                change.tie(copy).sourceId().equals(sourceId),
+                ErrorCode.INCONSISTENT_TOPIC_ID,
+                "the source has created %s anew; rewind or drop its copy",
+                copy.name());
+        if (source.gainsOn(copy)) {
+            change.records.add(new MetadataRecord.ModeSet(copy.id(), Mode.COPIED, epoch));
+        }
+        if (source.partitions() > copy.partitions().size()) {
+            int replicas = copy.partition(0).targetReplicas();
+            MirrorChange.refuse(creation.placementProblem(replicas));
+            grow(copy.id(), copy.partitions(), source.partitions(), replicas, epoch);
+        }
+        if (mirror.copiesSettings()) {
+            configure(source);
+        }
+    }
+
+    private void create(SourceTopic source, TopicId sourceId, int epoch) {
+        String name = source.name();
+        require(mirror.matches(name), "the mirror %s does not copy %s", mirror.name(), name);
+        require(topics < MirrorChange.MAX_TOPICS, "the mirror has %s topics; start a second one", topics);
+        Mirror.Settings settings = mirror.settings();
+        int replicas = settings.replicationFactor() == -1
+                ? change.context.settings().defaultReplicationFactor()
+                : settings.replicationFactor();
+        Map<String, String> configs = settings.followed(Map.of(), source.configs());
+        configs.putAll(settings.configs());
+        MirrorChange.refuse(creation.problemOfCopy(
+                new QuorumCommand.NewTopic(name, source.partitions(), replicas, List.of(), configs)));
+        MirrorChange.refuse(Undo.nameProblem(image, names, name, false, change.context.settings()));
+        TopicId id = creation.unusedId();
+        topics++;
+        creation.addTopic(name, id, configs);
+        change.set(new MirroredTopic(
+                id, mirror.name(), sourceId, change.context.now().ms(), List.of()));
+        grow(id, List.of(), source.partitions(), replicas, epoch);
+    }
+
+    private void grow(TopicId id, List<PartitionState> present, int wanted, int replicas, int epoch) {
+        int count = Math.min(Math.max(1, room()), wanted - present.size());
+        unfinished |= present.size() + count < wanted;
+        for (PartitionState first : creation.placed(id, present, count, replicas, List.of())) {
+            change.records.add(new MetadataRecord.PartitionCreated(first.withCopy(CopyState.MIRRORED, epoch)));
+        }
+    }
+
+    private void configure(SourceTopic source) {
+        ConfigResource resource = ConfigResource.topic(source.name());
+        Map<String, String> before = image.configs(resource);
+        Map<String, String> after = mirror.settings().followed(before, source.configs());
+        String wrong = TopicConfigRules.problem(after);
+        require(wrong == null, ErrorCode.INVALID_CONFIG, "%s", wrong);
+        after.replaceAll(TopicConfigRules::stored);
+        MirrorChange.refuse(ProtectionRules.problem(image, source.name(), before, after));
+        ConfigChanges.differing(before, after)
+                .forEach(key -> change.records.add(new MetadataRecord.ConfigSet(resource, key, after.get(key))));
+    }
+
+    static void note(MirrorChange change, MirrorOrder.CaughtUp order) {
+        // A driver whose clock is ahead must not make a late copy look fresh.
+        long timeMs = Math.min(order.timeMs(), change.context.now().ms());
+        for (String name : order.topics()) {
+            change.requireOnce(name);
+            MirroredTopic tie = change.tie(change.topic(name));
+            if (timeMs > tie.caughtUpMs()) {
+                change.set(tie.withCaughtUp(timeMs));
+            }
+        }
+    }
+
+    /** The id of a copied ACL begins with the id of its mirror, which is all that {@link Mirror#aclsIn} needs. */
+    static void copy(MirrorChange change, MirrorOrder.Acls order) {
+        Mirror mirror = change.mirror;
+        AccessState access = change.image.access();
+        require(mirror.copiesSettings() && mirror.settings().acls(), "the mirror %s copies no ACLs now", mirror.name());
+        require(
+                order.create().stream().noneMatch(acl -> acl.resourceType() == Acl.CLUSTER),
+                "a mirror copies no ACL of the cluster resource");
+        Seeded ids = new Seeded(change.context.random());
+        List<MetadataRecord.AclCreated> wanted = order.create().stream()
+                .map(acl -> new MetadataRecord.AclCreated(new UUID(mirror.id(), ids.next()), acl))
+                .toList();
+        Decision created = AclChanges.create(access, new QuorumCommand.CreateAcls(wanted, change.client));
+        if (created.reply() instanceof QuorumReply.Refused refused) {
+            throw new MirrorChange.Refusal(refused.error(), refused.message());
+        }
+        List<Row> rows = ((QuorumReply.Rows) created.reply()).rows();
+        for (int i = 0; i < rows.size(); i++) {
+            require(
+                    rows.get(i).error() == ErrorCode.NONE,
+                    "%s: %s",
+                    order.create().get(i),
+                    rows.get(i).message());
+        }
+        change.records.addAll(created.records());
+        mirror.aclsIn(access).stream()
+                .filter(new HashSet<>(order.delete())::contains)
+                .forEach(acl -> change.records.add(access.removalOf(acl)));
+    }
+}

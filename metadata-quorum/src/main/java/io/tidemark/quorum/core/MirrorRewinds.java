@@ -1,0 +1,116 @@
+package io.tidemark.quorum.core;
+
+import static io.tidemark.quorum.core.MirrorChange.require;
+
+import com.google.common.base.Ascii;
+import io.tidemark.model.WallTime;
+import io.tidemark.model.metadata.BackupOrder;
+import io.tidemark.model.metadata.CopyState;
+import io.tidemark.model.metadata.CopyState.Mode;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.Mirror.Phase;
+import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides the orders by which a user takes records out of a copy, which no leader does by itself (M17): cuts partitions back,
+ * renames topics so that they are copied anew (M18), and drops topics. Lives for one command.
+ */
+final class MirrorRewinds {
+    private static final String SUFFIX = ".before-rewind";
+
+    private final MirrorChange change;
+    private final TopicNameRules names = new TopicNameRules();
+
+    /** The new names that this entry gives. */
+    private final Set<String> given = new HashSet<>();
+
+    MirrorRewinds(MirrorChange change) {
+        this.change = change;
+    }
+
+    void rewind(MirrorOrder.Rewind order) {
+        change.requirePhase(Phase.COPYING);
+        Set<String> anew = new HashSet<>(order.anew());
+        order.cuts().stream().filter(cut -> !anew.contains(cut.topic())).forEach(this::cut);
+        for (String name : order.anew()) {
+            change.requireOnce(name);
+            moveAside(change.topic(name));
+        }
+        change.enter(Phase.COPYING);
+    }
+
+    private void cut(MirrorOrder.CutBack cut) {
+        String partition = "partition " + cut.partition() + " of " + cut.topic();
+        TopicState topic = change.topic(cut.topic());
+        PartitionState state = topic.partition(cut.partition());
+        change.requireOnce(partition);
+        change.requireUnprotected(topic, "be rewound");
+        require(state != null && cut.offset() >= 0, "there is no offset %s in %s", cut.offset(), partition);
+        require(state.hasLeader(), "%s has no leader; bring its brokers back, and repeat the command", partition);
+        change.records.add(new PartitionChange(state, broker -> broker == state.leader())
+                .rewinding()
+                .build()
+                .orElseThrow());
+        long pending = state.copy().cutAt();
+        long offset = pending == CopyState.NO_CUT ? cut.offset() : Math.min(pending, cut.offset());
+        change.records.add(new MetadataRecord.PartitionRewound(topic.id(), cut.partition(), offset));
+    }
+
+    /** Makes the topic an ordinary one with another name. Its groups' offsets follow it, as after a restore (R7.86). */
+    void moveAside(TopicState topic) {
+        change.requireUnprotected(topic, "be copied anew");
+        WallTime now = change.context.now();
+        change.set(topic, Mode.WRITABLE);
+        change.records.add(Undo.hide(topic, BackupOrder.REST_MS, change.client, now));
+        change.records.add(new MetadataRecord.TopicRestored(
+                topic.id(), freeName(topic.name()), Undo.after(now, BackupOrder.REST_MS)));
+    }
+
+    private String freeName(String topic) {
+        for (int turn = 1; ; turn++) {
+            String suffix = turn == 1 ? SUFFIX : SUFFIX + "-" + turn;
+            String name = Ascii.truncate(topic, TopicNameRules.MAX_LENGTH - suffix.length(), "") + suffix;
+            if (change.image.topic(name) == null && names.collision(change.image, name) == null && given.add(name)) {
+                names.claim(name);
+                return name;
+            }
+        }
+    }
+
+    void drop(List<String> topics) {
+        change.requirePhase(Phase.COPYING, Phase.HALTED);
+        Mirror mirror = change.mirror;
+        Set<String> dropped = new TreeSet<>(mirror.dropped());
+        for (String name : topics) {
+            change.requireOnce(name);
+            TopicState topic = change.image.topic(name);
+            if (change.has(topic)) {
+                change.requireUnprotected(topic, "be dropped");
+                require(
+                        change.context.settings().topicDeletion(),
+                        ErrorCode.TOPIC_DELETION_DISABLED,
+                        "delete.topic.enable is false, so %s stays",
+                        name);
+                change.set(topic, Mode.WRITABLE);
+                change.records.add(Undo.delete(change.image, topic, change.client, change.context.now()));
+            } else {
+                require(mirror.settings().matches(name), "the mirror %s has no topic %s", mirror.name(), name);
+            }
+            if (mirror.settings().matches(name)) {
+                dropped.add(name);
+            }
+        }
+        require(
+                dropped.toString().length() <= MirrorChange.MAX_TEXT,
+                "too many dropped topics match the mirror; first start it with narrower patterns");
+        change.enter(mirror.phase(), mirror.settings(), mirror.fence(), List.copyOf(dropped));
+    }
+}

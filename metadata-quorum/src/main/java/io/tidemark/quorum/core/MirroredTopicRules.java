@@ -1,0 +1,43 @@
+package io.tidemark.quorum.core;
+
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.CopyState.Mode;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.TopicState;
+import java.util.Map;
+
+/** Refuses the requests of clients that would make a copied or sealed topic differ from its counterpart (M15). */
+final class MirroredTopicRules {
+    private MirroredTopicRules() {}
+
+    /**
+     * Returns null for a writable topic.
+     *
+     * @param deed completes "cannot"
+     */
+    static Problem unlessWritable(ClusterImage image, TopicState topic, String deed) {
+        if (topic.mode() == Mode.WRITABLE) {
+            return null;
+        }
+        String reason = topic.copied()
+                ? " is a copy of the mirror " + image.mirrors().of(topic.id()).name() + ", and cannot " + deed
+                        + "; change it at the source, switch the mirror, or use 'tidemark mirror drop'"
+                : " is sealed for the switch of a mirror, and cannot " + deed + "; complete or undo that switch";
+        return new Problem(ErrorCode.POLICY_VIOLATION, "the topic " + topic.name() + reason);
+    }
+
+    /** Returns null if the settings may change like that. */
+    static Problem problem(
+            ClusterImage image, TopicState topic, Map<String, String> before, Map<String, String> after) {
+        if (!topic.copied()) {
+            return null;
+        }
+        Mirror.Settings settings = image.mirrors().of(topic.id()).settings();
+        return ConfigChanges.differing(before, after).stream()
+                .filter(key -> !settings.isLocal(key, after))
+                .findFirst()
+                .map(key -> unlessWritable(image, topic, "get another " + key))
+                .orElse(null);
+    }
+}
