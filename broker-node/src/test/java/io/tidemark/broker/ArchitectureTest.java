@@ -97,6 +97,7 @@ class ArchitectureTest {
             "latency",
             "controllers",
             "core.replica",
+            "core.mirror",
             "core.transaction",
             "core.share",
             "storage.directory",
@@ -119,14 +120,14 @@ class ArchitectureTest {
                 .belongToAnyOf(door);
     }
 
-    /** A core uses only itself and {@link #PURE}, so it uses no other package of the broker either. */
-    private static void isPure(String core) {
+    /** A core uses only itself, {@link #PURE} and the cores below it. */
+    private static void isPure(String core, String... below) {
         classes()
                 .that()
                 .resideInAPackage(BROKER + core)
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage(with(List.of(PURE), BROKER + core))
+                .resideInAnyPackage(with(List.of(with(List.of(PURE), below)), BROKER + core))
                 .check(MAIN);
         nothingImpureOfTheBasics(BROKER + core).check(MAIN);
     }
@@ -205,6 +206,11 @@ class ArchitectureTest {
     @Test
     void rulesOfTransactionsArePure() {
         isPure("core.transaction");
+    }
+
+    @Test
+    void rulesOfMirroredPartitionsArePure() {
+        isPure("core.mirror", BROKER + "core.replica");
     }
 
     @Test

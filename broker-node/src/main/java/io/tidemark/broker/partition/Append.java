@@ -21,7 +21,11 @@ class Append extends Work {
     static final String NO_ROOM = "the disk of this broker has less than its reserve free (log.dir.reserve.bytes)";
     /** Explains M21 to the producer. */
     private static final String FOREIGN_ID =
-            " was restored from another cluster, which may have used this producer id too; restart the producer";
+            " was copied from another cluster, which may have used this producer id too; restart the producer";
+
+    private static final String MIRRORED =
+            " is a copy of another cluster, and takes no records before tidemark mirror switch";
+    private static final String SEALED = " is sealed for a switch to another cluster; write to that cluster";
 
     private final OpenPartition partition;
     private final ClientWrites writes;
@@ -81,12 +85,20 @@ class Append extends Work {
         partition.countForTopic(Counted.PRODUCE_REQUESTS, counted ? 0 : 1);
         counted = true;
         partition.stamper.begins(stamps, partition.name(), partition.directory().path(), System.nanoTime());
+        if (partition.replica().leadsMirror()) {
+            answerInMirror();
+            return null;
+        }
         ErrorCode refusal = refusal();
         if (refusal != ErrorCode.NONE) {
             answer(refusal, -1, -1, null);
             return null;
         }
         BatchHeader header = batch.header();
+        if (partition.replica().state().copy().sealed() && !header.isControl()) {
+            answer(ErrorCode.NOT_ENOUGH_REPLICAS, -1, -1, partition.name() + SEALED);
+            return null;
+        }
         if (partition.replica().state().copy().refusesProducer(header.producerId()) && !header.isControl()) {
             answer(ErrorCode.POLICY_VIOLATION, -1, -1, partition.name() + FOREIGN_ID);
             return null;
@@ -150,6 +162,11 @@ class Append extends Work {
         }
         return new ReplicaEvent.ProduceRequested(
                 writes.waits(this), acks, deadlineMs, batch.header().lastOffsetDelta() + 1, verdict);
+    }
+
+    /** Answers for a mirrored partition, with an error that producers retry until the switch (M15). */
+    void answerInMirror() {
+        answer(ErrorCode.NOT_ENOUGH_REPLICAS, -1, -1, partition.name() + MIRRORED);
     }
 
     /** Returns the reason why this broker takes no such batch now, or NONE. */

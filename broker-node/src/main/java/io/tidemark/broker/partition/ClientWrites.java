@@ -4,7 +4,6 @@ import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,10 +44,10 @@ public final class ClientWrites {
         partition.work().add(new Work() {
             @Override
             public ReplicaEvent run() {
-                // A restore sets the log start offset of a copied partition, whatever its cleanup.policy.
-                PartitionState state = partition.replica().state();
-                if (partition.settings().onlyCompacted()
-                        && (state == null || !state.copy().copied())) {
+                // Only the source deletes mirrored records (M15). A restore does so whatever the cleanup.policy.
+                if (partition.replica().leadsMirror()
+                        || (partition.settings().onlyCompacted()
+                                && !partition.replica().isBeingRestored())) {
                     sink.answered(ErrorCode.POLICY_VIOLATION, -1);
                     return null;
                 }

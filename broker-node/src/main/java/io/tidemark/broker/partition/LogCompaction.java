@@ -33,12 +33,12 @@ public final class LogCompaction implements Cleanable {
 
     /**
      * True if the log is compacted. Before the first metadata a partition has the broker's default policy, which may not
-     * be that of its topic. A copied log waits until it is writable (M22). Called on the partition loop only.
+     * be that of its topic. A log that is being restored waits (M22). Called on the partition loop only.
      */
     public boolean wanted() {
         return partition.replica() != null
                 && partition.replica().state() != null
-                && !partition.replica().state().copy().copied()
+                && !partition.replica().isBeingRestored()
                 && partition.settings().compacted();
     }
 
@@ -74,8 +74,7 @@ public final class LogCompaction implements Cleanable {
             SealedLog log = partition.log().sealed(partition.highWatermark());
             if (settles) {
                 // Restored tombstones may have expired already, but the restored groups must still read them (M22).
-                long bound = coordinator.loading()
-                                || partition.replica().state().copy().retentionRests(wallClockMs)
+                long bound = coordinator.loading() || partition.replica().keepsTombstones(wallClockMs)
                         ? 0
                         : partition.replica().settledBound().offset();
                 partition.log().cleaned().allowSettling(log, bound, wallClockMs);

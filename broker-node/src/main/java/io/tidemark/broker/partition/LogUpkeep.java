@@ -15,6 +15,7 @@ import java.time.Instant;
 public final class LogUpkeep {
     private final OpenPartition partition;
     private final DamageWatch damage;
+    private final MirroredPartition mirror;
     /** The timestamp in the future that was warned about last, so that each is logged once; -1 if none. */
     private long complainedOf = -1;
     /** The log end offset at the last check; -1 before the first. */
@@ -22,9 +23,10 @@ public final class LogUpkeep {
     /** Ends the rest after a restore (M22) if this broker's clock is wrong, so that retention.bytes applies again. */
     private long controllerMs;
 
-    LogUpkeep(OpenPartition partition, DamageWatch damage) {
+    LogUpkeep(OpenPartition partition, DamageWatch damage, MirroredPartition mirror) {
         this.partition = partition;
         this.damage = damage;
+        this.mirror = mirror;
     }
 
     /** R5.35: forgets producers that have not written for too long. */
@@ -60,7 +62,8 @@ public final class LogUpkeep {
     }
 
     private long limit(long wallClockMs) {
-        return partition.replica().retentionLimit(Math.max(wallClockMs, controllerMs));
+        return Math.max(
+                mirror.retentionLimit(), partition.replica().retentionLimit(Math.max(wallClockMs, controllerMs)));
     }
 
     /**

@@ -64,6 +64,9 @@ public interface LoopServices {
 
     Fetchers fetchers();
 
+    /** Returns null if this loop cannot copy from other clusters. */
+    Sources sources();
+
     TransactionLinks transactions();
 
     /** Notifies readers, each on its own loop, that the partition may have something new for them. */

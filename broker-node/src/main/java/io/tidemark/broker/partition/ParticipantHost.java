@@ -140,7 +140,8 @@ final class ParticipantHost {
                             .loop()
                             .log(
                                     partition.name(),
-                                    () -> "aborted the transaction of " + producer + ", which was open in the backup");
+                                    () -> "aborted the transaction of " + producer
+                                            + ", which was open in the copied log");
                 } else if (error == ErrorCode.NONE) {
                     OpenPartition.LOG.warn(
                             "[{}] aborted the open transaction of {}: its coordinator has ended it, but the marker is"

@@ -35,6 +35,7 @@ final class PartitionEnd {
     private final TransactionWrites transactions;
     private final CoordinatorAccess coordinator;
     private final FollowingPartition following;
+    private final MirroredPartition mirror;
     private String outOfService;
     private Stage stage = Stage.HERE;
 
@@ -46,7 +47,8 @@ final class PartitionEnd {
             ClientWrites writes,
             TransactionWrites transactions,
             CoordinatorAccess coordinator,
-            FollowingPartition following) {
+            FollowingPartition following,
+            MirroredPartition mirror) {
         this.partition = partition;
 
         this.loop = partition.loop();
@@ -56,6 +58,7 @@ final class PartitionEnd {
         this.transactions = transactions;
         this.coordinator = coordinator;
         this.following = following;
+        this.mirror = mirror;
     }
 
     /** Why this partition has failed; null if it has not. */
@@ -118,6 +121,7 @@ final class PartitionEnd {
         transactions.refuseAll();
         writer.releaseWritten();
         loop.fetchers().stop(following);
+        mirror.end();
         coordinator.retireMarkListeners();
         if (partition.replica() != null) {
             for (Effect effect : partition
@@ -218,6 +222,7 @@ final class PartitionEnd {
         @Override
         public ReplicaEvent run() {
             stage = Stage.GONE;
+            mirror.end();
             transactions.refuseAll();
             return new ReplicaEvent.Removed();
         }

@@ -16,6 +16,7 @@ import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.Site;
@@ -64,6 +65,7 @@ public final class PartitionHost {
     private final PartitionReads reads;
     private final CoordinatorAccess coordinator;
     private final FollowingPartition following;
+    private final MirroredPartition mirror;
     private final LogUpkeep upkeep;
     private final LogCompaction compaction;
     private final LogScrub scrub;
@@ -86,11 +88,12 @@ public final class PartitionHost {
         this.reads = new PartitionReads(partition, damage);
         this.coordinator = new CoordinatorAccess(partition, writes, damage);
         this.following = new FollowingPartition(partition, writer);
-        this.upkeep = new LogUpkeep(partition, damage);
+        this.mirror = new MirroredPartition(partition, writer);
+        this.upkeep = new LogUpkeep(partition, damage, mirror);
         this.compaction = new LogCompaction(partition, writer, coordinator, damage);
         this.scrub = new LogScrub(partition, writer, damage);
-        this.end = new PartitionEnd(partition, writer, writes, transactions, coordinator, following);
-        this.turn = new Turn(partition, writer, writes, coordinator, following, damage, end);
+        this.end = new PartitionEnd(partition, writer, writes, transactions, coordinator, following, mirror);
+        this.turn = new Turn(partition, writer, writes, coordinator, following, mirror, damage, end);
     }
 
     /** Hosts a partition whose log was recovered when the broker started. */
@@ -233,6 +236,11 @@ public final class PartitionHost {
         return work.stopped();
     }
 
+    /** Returns the partition's row for the status of a mirror; null unless this broker leads it and has taken up that role. */
+    public MirrorProgress progress() {
+        return mirror.progress();
+    }
+
     // ---- parts ----
 
     /** Produce and DeleteRecords requests of clients. */
@@ -307,7 +315,7 @@ public final class PartitionHost {
             @Override
             public ReplicaEvent run() {
                 partition.loop().rosterChanged();
-                log().firstOwnEpoch(changed.state().copy().firstOwnEpoch());
+                log().origin(changed.state().copy());
                 return !replica().beginsEpoch(changed.state()) || writer.allCounts(this) ? changed : null;
             }
         });

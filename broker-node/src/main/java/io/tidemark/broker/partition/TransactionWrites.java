@@ -190,12 +190,22 @@ public final class TransactionWrites {
     /** A marker of a coordinator, of an administrator, or of this leader. */
     private final class Ending extends Append {
         private final OwnBatch batch;
+        private final int leaderEpoch;
         private Marker marker;
 
         private Ending(Marker marker, OwnBatch batch, int leaderEpoch) {
             super(partition, writes, batch, ACKS_ALL, partition.loop().now().ms() + MARKER_TIMEOUT_MS, leaderEpoch);
             this.marker = marker;
             this.batch = batch;
+            this.leaderEpoch = leaderEpoch;
+        }
+
+        /** Lets a local coordinator finish, although only the source ends the transactions of a copy (M22). */
+        @Override
+        void answerInMirror() {
+            ErrorCode refusal =
+                    leaderEpoch == CURRENT_EPOCH ? ErrorCode.POLICY_VIOLATION : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+            answer(leaderEpoch == partition.replica().state().leaderEpoch() ? ErrorCode.NONE : refusal, -1, -1, null);
         }
 
         @Override

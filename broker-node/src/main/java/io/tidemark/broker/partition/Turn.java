@@ -37,6 +37,7 @@ public final class Turn implements WorkOrder.Owner {
     private final ClientWrites writes;
     private final CoordinatorAccess coordinator;
     private final FollowingPartition following;
+    private final MirroredPartition mirror;
     private final DamageWatch damage;
     private final PartitionEnd end;
     private final TickTimer tick;
@@ -47,6 +48,7 @@ public final class Turn implements WorkOrder.Owner {
             ClientWrites writes,
             CoordinatorAccess coordinator,
             FollowingPartition following,
+            MirroredPartition mirror,
             DamageWatch damage,
             PartitionEnd end) {
         this.partition = partition;
@@ -56,6 +58,7 @@ public final class Turn implements WorkOrder.Owner {
         this.writes = writes;
         this.coordinator = coordinator;
         this.following = following;
+        this.mirror = mirror;
         this.damage = damage;
         this.end = end;
         this.tick = new TickTimer(partition);
@@ -133,6 +136,7 @@ public final class Turn implements WorkOrder.Owner {
     public void ended() {
         if (!work.paused() && !work.stopped() && partition.takeTold()) {
             closeDeletedTransactions();
+            mirror.replicaChanged();
             tick.schedule();
         }
     }
@@ -183,6 +187,8 @@ public final class Turn implements WorkOrder.Owner {
             loop.notifyWatchers(notify.watchers(), partition.id(), notify.data());
         } else if (effect instanceof Effect.StageCopied run) {
             return stageCopied(run, writes.waitingCopy(run.token()).bytes(run.run()), run.epoch());
+        } else if (effect instanceof Effect.StageMirrored run) {
+            return stageCopied(run, mirror.bytes(run.run()), run.epoch());
         } else if (effect instanceof Effect.StageFillers gap) {
             return stage(gap);
         } else if (effect.waits()) {
@@ -264,6 +270,7 @@ public final class Turn implements WorkOrder.Owner {
                 || effect instanceof Effect.StageFetched
                 || effect instanceof Effect.StageRest
                 || effect instanceof Effect.StageCopied
+                || effect instanceof Effect.StageMirrored
                 || effect instanceof Effect.StageFillers;
     }
 
@@ -368,6 +375,10 @@ public final class Turn implements WorkOrder.Owner {
                 storeEpochs(persist.epochs());
             } else {
                 log.announceEpochs(persist.epochs());
+            }
+        } else if (effect instanceof Effect.DropDeleted) {
+            if (log.needsRetention(SegmentLog.NO_CLOCK, 0)) {
+                work.pause(() -> log.dropDeleted(partition.directory().workers().blocking()), () -> null);
             }
         } else if (effect instanceof Effect.StoreCompleteFrom complete) {
             work.pause(() -> log.cleaned().completeFrom(log.logEndOffset(), complete.offset()), () -> null);

@@ -37,6 +37,17 @@ public sealed interface Effect {
     /** Stage the run with this index of a {@link ReplicaEvent.CopyRequested}, unchanged (M9). */
     record StageCopied(long token, int run, int epoch) implements Effect {}
 
+    /** Stage the run with this index of the current {@link ReplicaEvent.SourceFetched}. */
+    record StageMirrored(int run, int epoch) implements Effect {}
+
+    /** Delete the segments below the log start offset now, durably. */
+    record DropDeleted() implements Effect {
+        @Override
+        public boolean waits() {
+            return true;
+        }
+    }
+
     /** Stage batches without records for these offsets; {@code to} is exclusive (M12). */
     record StageFillers(long from, long to, int epoch) implements Effect {}
 

@@ -13,6 +13,7 @@ import java.util.List;
  *
  * <pre>
  *   (start)     --compacted log is incomplete--------&gt; Truncating (G1.37)
+ *   (start)     --a mirror copies the partition------&gt; Fetching beyond the end, until the logs agree (M10)
  *   Fetching    --answer with records----------------&gt; Fetching at the new end (R6.11, R6.15)
  *   Fetching    --the leader has purged too far------&gt; Truncating fully (G1.33)
  *   Fetching    --answer diverges--------------------&gt; Truncating (R6.30, B27)
@@ -27,7 +28,7 @@ import java.util.List;
  * </pre>
  *
  * The epoch history always explains the log (B10), so every fetch carries the last epoch, and there is no separate
- * truncation phase at the start (R6.2).
+ * truncation phase at the start (R6.2), except in a mirrored partition.
  */
 final class Following {
     private enum Phase {
@@ -35,6 +36,9 @@ final class Following {
         TRUNCATING,
         ASKING
     }
+
+    /** No log reaches this offset, so a leader answers a fetch above it with the end of the fetch's epoch. */
+    private static final long BEYOND = 1L << 62;
 
     private final ReplicaSettings settings;
     private final LogView log;
@@ -72,12 +76,18 @@ final class Following {
     private Claim claim;
 
     private int claimEpoch;
+    /**
+     * True while a mirrored log may have records that its leader lacks. Fetches do not name the log end offset then: after a
+     * truncation, a delayed one would count as soon as the leader had copied the same records (M10).
+     */
+    private boolean comparing;
 
     Following(ReplicaSettings settings, LogView log, Watchers watchers, PartitionState state) {
         this.settings = settings;
         this.log = log;
         this.watchers = watchers;
         this.state = state;
+        this.comparing = MirroredLog.is(state) && log.end() > 0;
     }
 
     static Following start(
@@ -119,12 +129,15 @@ final class Following {
                 state.leader(),
                 state.leaderEpoch(),
                 askedOffset(),
-                epoch,
+                comparing && epoch < 0 ? state.leaderEpoch() : epoch,
                 log.storedStart(),
                 log.settlement().settledTo());
     }
 
     private long askedOffset() {
+        if (comparing) {
+            return BEYOND + log.end();
+        }
         return claim == null ? Math.max(log.end(), askFrom) : claim.offset;
     }
 
@@ -228,6 +241,7 @@ final class Following {
                     epoch,
                     log.epochs().latestEpoch());
             if (epoch > log.epochs().latestEpoch()) {
+                MirroredLog.beforeEpoch(log, state, effects);
                 log.epochs(log.epochs().assign(epoch, Math.max(first.baseOffset(), log.stagedEnd())));
                 effects.add(new Effect.PersistEpochs(log.epochs()));
             }
@@ -256,9 +270,9 @@ final class Following {
 
     /** G1.33: prepares the log for compacted batches. Returns false if it has to start over instead. */
     private boolean admitted(ReplicaEvent.FetchAnswered answer, Effects effects) {
-        long completeFrom = completeFrom(answer);
-        // Every leader of a copy has the same thinned batches, so an election need not restart it (M12).
-        if (completeFrom <= log.end() || state.copy().copied()) {
+        // Every leader of a copy gets the records for which its source has removed others (M12).
+        long completeFrom = state.copy().copied() ? answer.compacted().completeFrom() : completeFrom(answer);
+        if (completeFrom <= log.end()) {
             return true;
         }
         Settlement leader = answer.compacted().settlement();
@@ -332,14 +346,22 @@ final class Following {
     /** R4.41: consumers read from this log up to its own high watermark, which is never above the leader's. */
     ReadVerdict consumerFetch(Fetch.OfConsumer fetch) {
         ErrorCode error = ReadRules.epochError(fetch.leaderEpoch(), state.leaderEpoch());
-        ReadVerdict refusal = ReadRules.refusal(error, fetch, log);
+        ReadVerdict refusal = ReadRules.ofConsumer(error, fetch, log, state);
         return refusal != null ? refusal : ReadRules.allowed(fetch, log);
     }
 
     /** R6.30: truncates to the last offset that both logs can share, unless this replica first claims to lead (B26). */
     private void diverged(EpochAndOffset leader, long leaderLogStart, Effects effects) {
         Divergence divergence = new Divergence(settings.self(), log, state);
-        if (!claimed) {
+        long common = divergence.commonEnd(leader);
+        if (comparing) {
+            // A leader without records has no epochs to compare.
+            common = leader.offset() == leaderLogStart ? leaderLogStart : common;
+            if (common >= log.end()) {
+                comparing = false;
+                return;
+            }
+        } else if (!claimed) {
             claim = divergence.claim(leader);
             if (claim != null) {
                 claimed = true;
@@ -354,7 +376,7 @@ final class Following {
         }
         claim = null;
         discard(
-                divergence.commonEnd(leader),
+                common,
                 String.format(
                         "the log of broker %d ends epoch %d at offset %d; this log has the epochs %s and ends at"
                                 + " offset %d",

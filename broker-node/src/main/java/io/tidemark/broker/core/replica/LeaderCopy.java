@@ -1,5 +1,6 @@
 package io.tidemark.broker.core.replica;
 
+import io.tidemark.model.Check;
 import io.tidemark.model.metadata.ErrorCode;
 
 /**
@@ -36,9 +37,20 @@ final class LeaderCopy {
         appends.awaitCommit(request.token(), request.to(), request.to(), request.deadlineMs(), nowMs, effects);
     }
 
+    /** Stages the batches and fillers that the rules of a mirror have admitted. */
+    void append(ReplicaEvent.SourceFetched fetched, Effects effects) {
+        for (int i = 0; i < fetched.runs().size(); i++) {
+            ReplicaEvent.CopiedRun run = fetched.runs().get(i);
+            Check.that(run.from() == log.stagedEnd(), "mirrored batches continue the log", run.from(), log.stagedEnd());
+            enter(run.epoch(), effects);
+            effects.add(new Effect.StageMirrored(i, run.epoch()));
+            log.stage(run.to());
+        }
+    }
+
     /** Returns null if the request can be appended. */
     private Effect refusal(ReplicaEvent.CopyRequested request) {
-        if (!leader.partition().copy().copied()) {
+        if (!MirroredLog.isRestore(leader.partition())) {
             return refused(request, ErrorCode.INVALID_REQUEST, "the topic is not being restored");
         } else if (request.from() != log.stagedEnd()) {
             // The offsets of a request that was lost must not be taken for a gap.
@@ -80,6 +92,7 @@ final class LeaderCopy {
 
     private void enter(int epoch, Effects effects) {
         if (epoch > log.epochs().latestEpoch()) {
+            MirroredLog.beforeEpoch(log, leader.partition(), effects);
             log.epochs(log.epochs().assign(epoch, log.stagedEnd()));
             effects.add(new Effect.PersistEpochs(log.epochs()));
         }

@@ -77,7 +77,7 @@ final class LeaderReads {
             // B26: a longer log may still lead. OFFSET_OUT_OF_RANGE would make the consumer reset its position.
             error = ErrorCode.OFFSET_NOT_AVAILABLE;
         }
-        ReadVerdict refusal = ReadRules.refusal(error, fetch, log);
+        ReadVerdict refusal = ReadRules.ofConsumer(error, fetch, log, leader.partition());
         if (refusal != null) {
             return refusal;
         }
@@ -115,7 +115,9 @@ final class LeaderReads {
             return OffsetQuery.Answer.refused(ErrorCode.OFFSET_NOT_AVAILABLE);
         }
         long end = query.fromClient() ? log.visibleEnd(query.committed()) : log.writtenEnd();
-        return new OffsetQuery.Answer(ErrorCode.NONE, end, leader.leaderEpoch());
+        // A client compares this epoch with those of the next batches, which in a copy are below the leader's (M10).
+        int epoch = MirroredLog.is(leader.partition()) ? log.epochs().epochAt(end - 1) : leader.leaderEpoch();
+        return new OffsetQuery.Answer(ErrorCode.NONE, end, epoch);
     }
 
     /**
@@ -131,7 +133,23 @@ final class LeaderReads {
         if (error != ErrorCode.NONE) {
             return EpochQuery.Answer.refused(error);
         }
+        if (MirroredLog.is(leader.partition())
+                && query.epoch() >= Math.max(0, log.epochs().latestEpoch())) {
+            return endOfOpenEpoch(query.epoch());
+        }
         EpochAndOffset found = log.epochs().endOffsetFor(query.epoch(), log.writtenEnd());
         return new EpochQuery.Answer(ErrorCode.NONE, found.epoch(), found.offset());
+    }
+
+    /**
+     * Answers for an epoch that may go on at the source. A consumer that is ahead of the copy would take the log end offset
+     * for a truncation, and read records twice (M15). Only a rewind is one.
+     */
+    private EpochQuery.Answer endOfOpenEpoch(int epoch) {
+        boolean rewound = leader.partition().copy().rewoundEpoch() == leader.leaderEpoch()
+                && log.writtenEnd() == leader.epochStart();
+        return rewound || epoch >= leader.leaderEpoch()
+                ? new EpochQuery.Answer(ErrorCode.NONE, Math.max(0, log.epochs().latestEpoch()), log.writtenEnd())
+                : new EpochQuery.Answer(ErrorCode.NONE, epoch, Long.MAX_VALUE);
     }
 }

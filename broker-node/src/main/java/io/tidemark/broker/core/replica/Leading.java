@@ -193,6 +193,10 @@ final class Leading {
         new LeaderCopy(leader, appends).append(request, nowMs, effects);
     }
 
+    void copy(ReplicaEvent.SourceFetched fetched, Effects effects) {
+        new LeaderCopy(leader, appends).append(fetched, effects);
+    }
+
     void produceRefused(long nowMs) {
         overtaking.refused(nowMs);
     }
@@ -229,6 +233,10 @@ final class Leading {
         deletions.giveUp(request, nowMs, effects);
     }
 
+    void sourceDeleted(long logStart, Effects effects) {
+        deletions.raiseStart(Math.min(logStart, log.highWatermark()), effects);
+    }
+
     /** The raised log start of this replica is durable. */
     void logStartStored(Effects effects) {
         deletions.answerReached(effects);
@@ -238,7 +246,7 @@ final class Leading {
 
     /** Records the follower's progress before the fetch is answered. */
     ReadVerdict followerFetch(Fetch.OfFollower fetch, long nowMs, Effects effects) {
-        if (fetch.offset() > log.writtenEnd() && leader.partition().copy().copied()) {
+        if (fetch.offset() > log.writtenEnd() && MirroredLog.isRestore(leader.partition())) {
             return aheadInCopy(fetch, nowMs, effects);
         }
         ReadVerdict refusal = reads.refusal(fetch, nowMs);
@@ -269,7 +277,7 @@ final class Leading {
     }
 
     /**
-     * Lets a follower that has copied more than this leader keep its records, and ask again after a moment (M10). If it
+     * Lets a follower that has restored more than this leader keep its records, and ask again after a moment (M10). If it
      * truncated, a delayed fetch with its old offset would count as soon as this leader had copied the same records.
      */
     private ReadVerdict aheadInCopy(Fetch.OfFollower fetch, long nowMs, Effects effects) {

@@ -2,6 +2,7 @@ package io.tidemark.broker.core.replica;
 
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.PartitionState;
 
 /** Decides which reads a replica refuses, in the order of R4.2, R4.5 and R4.6. */
 final class ReadRules {
@@ -39,6 +40,26 @@ final class ReadRules {
             }
         }
         return offset < log.logStart() || offset > log.writtenEnd() ? outOfRange(log) : null;
+    }
+
+    /**
+     * Like {@link #refusal}. A consumer that comes from the source of a mirror may be ahead of the copy. It must wait
+     * there, and not reset its position (M15).
+     */
+    static ReadVerdict ofConsumer(ErrorCode error, Fetch.OfConsumer fetch, LogView log, PartitionState state) {
+        if (error != ErrorCode.NONE || !MirroredLog.is(state) || fetch.offset() < log.logStart()) {
+            return refusal(error, fetch, log);
+        }
+        int latest = log.epochs().latestEpoch();
+        int epoch = fetch.lastFetchedEpoch();
+        if (fetch.offset() > log.writtenEnd() && (epoch < 0 || epoch >= latest)) {
+            return new ReadVerdict.Refused(ErrorCode.OFFSET_NOT_AVAILABLE);
+        } else if (epoch > latest) {
+            return fetch.offset() == log.logStart()
+                    ? null
+                    : new ReadVerdict.Diverges(latest, log.writtenEnd(), log.highWatermark(), log.logStart());
+        }
+        return refusal(error, fetch, log);
     }
 
     private static ReadVerdict outOfRange(LogView log) {

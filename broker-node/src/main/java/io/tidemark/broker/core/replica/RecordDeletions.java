@@ -32,15 +32,19 @@ final class RecordDeletions {
             effects.add(new Effect.RecordsDeleted(request.token(), error, -1));
             return;
         }
+        raiseStart(target, effects);
+        long earliestMs = leader.followers().isEmpty() ? nowMs + LeaderAppends.OWN_WRITE_MS : Long.MIN_VALUE;
+        waiters.await(request.token(), target, Math.max(request.deadlineMs(), earliestMs));
+        answerReached(effects);
+    }
+
+    void raiseStart(long target, Effects effects) {
         if (target > log.logStart()) {
             log.logStart(target);
             effects.add(new Effect.RaiseLogStart(target));
             effects.add(new Effect.StoreLogStart(target));
             watchers.startMoved(effects);
         }
-        long earliestMs = leader.followers().isEmpty() ? nowMs + LeaderAppends.OWN_WRITE_MS : Long.MIN_VALUE;
-        waiters.await(request.token(), target, Math.max(request.deadlineMs(), earliestMs));
-        answerReached(effects);
     }
 
     /** Called whenever the low watermark may have moved. */

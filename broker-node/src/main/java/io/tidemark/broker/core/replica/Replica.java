@@ -38,6 +38,9 @@ public final class Replica {
     private Leading leading;
 
     private Following following;
+    /** The metadata with which this replica leads once a rewind has cut its log; else null (M18). */
+    private ReplicaEvent.MetadataChanged leadsAfterCut;
+
     private final DamagedRecords damage;
 
     /** Creates a replica of a log as recovery left it. {@code highWatermark} is the checkpointed one (R3.16). */
@@ -101,6 +104,9 @@ public final class Replica {
             if (following != null) {
                 following.fetchAnswered(answer, now, effects);
             }
+        } else if (event instanceof ReplicaEvent.SourceFetched fetched) {
+            Check.that(leadsMirror(), "only the leader of a mirrored partition takes batches of a source");
+            leading.copy(fetched, effects);
         } else if (event instanceof ReplicaEvent.Tick tick) {
             if (leading != null) {
                 leading.tick(tick.lateMs(), now, effects);
@@ -147,6 +153,14 @@ public final class Replica {
             effects.add(new Effect.HighWatermarkMoved(log.highWatermark()));
             if (log.storedStart() < log.logStart()) {
                 effects.add(new Effect.StoreLogStart(log.logStart()));
+            }
+            if (leadsAfterCut != null) {
+                lead(leadsAfterCut, null, now, effects);
+                leadsAfterCut = null;
+            }
+        } else if (event instanceof ReplicaEvent.SourceDeleted deleted) {
+            if (leadsMirror()) {
+                leading.sourceDeleted(deleted.logStart(), effects);
             }
         } else if (event instanceof ReplicaEvent.LogStartMoved moved) {
             logStartMoved(moved.logStart(), effects);
@@ -260,16 +274,15 @@ public final class Replica {
             following = null;
             effects.add(new Effect.StopFetching());
         }
+        if (MirroredLog.is(state)) {
+            MirroredLog.dropEmptyEpoch(log, effects);
+        }
         if (state.leader() == settings.self()) {
-            if (log.incomplete()) {
-                effects.sayAlways(
-                        "leads with a compacted log that ends at offset %d: keys that were last written between there and offset %d have lost their earlier values, too",
-                        log.end(), log.completeFrom());
-                log.completeFrom(log.end());
-                effects.add(new Effect.StoreCompleteFrom(log.end()));
+            if (MirroredLog.rewind(log, state, effects)) {
+                leadsAfterCut = changed;
+            } else {
+                lead(changed, before, now, effects);
             }
-            leading = Leading.assume(
-                    settings, log, watchers, state, changed.brokers(), changed.index(), before, now, effects);
         } else if (state.hasLeader()) {
             following = Following.start(settings, log, watchers, state, effects);
         } else {
@@ -278,6 +291,18 @@ public final class Replica {
                     state.leaderEpoch(), state.partitionEpoch(), state.isr(), state.elr());
         }
         watchers.allChanged(effects);
+    }
+
+    private void lead(ReplicaEvent.MetadataChanged changed, Leading before, long now, Effects effects) {
+        if (log.incomplete()) {
+            effects.sayAlways(
+                    "leads with a compacted log that ends at offset %d: keys that were last written between there and offset %d have lost their earlier values, too",
+                    log.end(), log.completeFrom());
+            log.completeFrom(log.end());
+            effects.add(new Effect.StoreCompleteFrom(log.end()));
+        }
+        leading = Leading.assume(
+                settings, log, watchers, state, changed.brokers(), changed.index(), before, now, effects);
     }
 
     private void removed(Effects effects) {
@@ -428,6 +453,26 @@ public final class Replica {
     /** True if this replica leads, and appends the batches of producers and markers: it is not being copied (M22). */
     public boolean takesWrites() {
         return leading != null && !state.copy().copied();
+    }
+
+    /** True if this replica leads, and copies the partition from another cluster. */
+    public boolean leadsMirror() {
+        return leading != null && MirroredLog.is(state);
+    }
+
+    public boolean isBeingRestored() {
+        return state != null && MirroredLog.isRestore(state);
+    }
+
+    /** True during and after a restore, until the restored groups have had time to read the tombstones (M22). */
+    public boolean keepsTombstones(long wallClockMs) {
+        return !MirroredLog.is(state) && state.copy().retentionRests(wallClockMs);
+    }
+
+    /** Returns the offset at which a former copy's own epochs begin, or its log start offset if that is higher; else -1. */
+    public long fork() {
+        int epoch = state.copy().firstOwnEpoch();
+        return epoch == 0 ? -1 : Math.max(log.logStart(), log.endBefore(epoch));
     }
 
     public boolean follows() {

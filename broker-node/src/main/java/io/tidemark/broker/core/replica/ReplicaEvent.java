@@ -44,6 +44,12 @@ public sealed interface ReplicaEvent {
     record CopyRequested(long token, long from, long to, List<CopiedRun> runs, long deadlineMs)
             implements ReplicaEvent {}
 
+    /** The source of a mirror has sent batches, which continue the log without a gap (M9). */
+    record SourceFetched(List<CopiedRun> runs) implements ReplicaEvent {}
+
+    /** The source of a mirror has deleted the records below this offset (M13). */
+    record SourceDeleted(long logStart) implements ReplicaEvent {}
+
     /** Batches of one leader epoch that cover all offsets {@code from} up to {@code to}, exclusive. */
     record CopiedRun(long from, long to, int epoch) {}
 

@@ -7,6 +7,7 @@ import io.tidemark.broker.partition.LogCreations;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.Sources;
 import io.tidemark.broker.partition.TransactionLinks;
 import io.tidemark.broker.partition.Turn;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
@@ -134,6 +135,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private LoopFetchers fetchers;
     private LoopWatch stalls = LoopWatch.none();
     private volatile TransactionLinks transactions;
+    private volatile Sources sources;
     private volatile Waker waker = new ByHand();
     private volatile Thread thread;
     private long nextToken;
@@ -177,6 +179,16 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     @Override
     public TransactionLinks transactions() {
         return transactions;
+    }
+
+    /** Must be called before a mirrored partition receives metadata. May be called on any thread. */
+    public void sources(Sources ofMirrors) {
+        this.sources = ofMirrors;
+    }
+
+    @Override
+    public Sources sources() {
+        return sources;
     }
 
     public void waker(Waker host) {

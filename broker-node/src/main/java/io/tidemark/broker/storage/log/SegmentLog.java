@@ -8,6 +8,7 @@ import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.CopyState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -49,6 +50,8 @@ public final class SegmentLog {
     private boolean broken;
     /** Batches of lower leader epochs were copied from another log (M23); 0 if none were. */
     private int firstOwnEpoch;
+    /** True if a mirror has copied them. Their producers may move here, and go on with their sequences. */
+    private boolean mirrored;
     /** The deleted batches below this offset may have been copied. The states of their producers outlive them. */
     private long deletedCopiesEnd;
 
@@ -135,8 +138,10 @@ public final class SegmentLog {
         return epochs.history();
     }
 
-    /** Sets the leader epoch in which a copied log became writable. Only the metadata stores it. */
-    public void firstOwnEpoch(int epoch) {
+    /** Sets which batches were copied from another log. Only the metadata stores that. */
+    public void origin(CopyState copy) {
+        mirrored = copy.mirrored();
+        int epoch = mirrored && copy.copied() ? Integer.MAX_VALUE : copy.firstOwnEpoch();
         if (epoch != firstOwnEpoch) {
             firstOwnEpoch = epoch;
             deletedCopiesEnd = logStart;
@@ -148,7 +153,7 @@ public final class SegmentLog {
      * that were deleted before the log was opened, so theirs do not count either: a false duplicate would lose records.
      */
     public long sequencesFrom() {
-        return Math.max(copiedEnd(), Math.min(deletedCopiesEnd, logStart));
+        return mirrored ? 0 : Math.max(copiedEnd(), Math.min(deletedCopiesEnd, logStart));
     }
 
     /** Returns the offset at which the batches that were copied from another log end; 0 if the log has none. */
@@ -625,6 +630,13 @@ public final class SegmentLog {
      */
     public void deleteExpired(Executor beside) throws IOException {
         retention.deleteExpired(beside);
+    }
+
+    /** Blocking: deletes all segments below the log start offset, durably. No flush may be under way. */
+    public void dropDeleted(Executor beside) throws IOException {
+        while (expireSegments(NO_CLOCK, 0).segments() > 0) {
+            deleteExpired(beside);
+        }
     }
 
     // ---------------------------------------------------------------------------------------------- time

@@ -1,0 +1,16 @@
+package io.tidemark.broker.core.mirror;
+
+/**
+ * The facts about a topic and its mirror that a {@link MirrorCopy} needs. They change without a change of the partition.
+ *
+ * @param protectedTopic true if the copy must keep the records that the source deletes
+ * @param switching true during a planned switch, which cannot wait to believe a log start offset
+ * @param caughtUpMs the wall-clock time at which the topic last had all records of the source
+ * @param tombstonesMs the delete.retention.ms of a compacted topic; {@link Long#MAX_VALUE} for any other
+ */
+public record CopyTerms(boolean protectedTopic, boolean switching, long caughtUpMs, long tombstonesMs) {
+    /** True if the source may have removed a tombstone or a marker that the copy has not seen (M20). */
+    boolean late(long wallMs) {
+        return wallMs - caughtUpMs > tombstonesMs;
+    }
+}

@@ -1,0 +1,392 @@
+package io.tidemark.broker.core.mirror;
+
+import io.tidemark.broker.core.replica.Replica;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.metadata.CopyState;
+import io.tidemark.model.metadata.MirrorProgress;
+import io.tidemark.model.metadata.MirrorProgress.Cause;
+import io.tidemark.model.metadata.MirrorProgress.Stop;
+import io.tidemark.model.metadata.PartitionState;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides how the leader of a mirrored partition copies its source: what it asks, what it appends, and when it stops. It reads
+ * the {@link Replica} and never changes it. It lives for as long as one broker leads the partition.
+ *
+ * <pre>
+ *   Records   --batches--------------------------------&gt; Records, at the new end (M9)
+ *   Records   --the epoch changes inside a gap---------&gt; EpochEnd, then the same Records (M12)
+ *   Records   --the logs diverge-----------------------&gt; EpochEnd until the offset is exact, then stopped (M16)
+ *   Records   --damage, or a gap in a late copy--------&gt; stopped (M20)
+ *   Records   --OFFSET_OUT_OF_RANGE--------------------&gt; Bounds
+ *   Bounds    --the source starts above this log-------&gt; Records, at that start once it is believed (M13)
+ *   Bounds    --the source ends below this log---------&gt; stopped
+ *   stopped   --time-----------------------------------&gt; Records; a sound answer ends the stop (M17)
+ * </pre>
+ */
+public final class MirrorCopy {
+    /** The pause before a question whose last answer has changed nothing. */
+    private static final long REPEAT_MS = 500;
+    /** Followers that never reach the leader's end would leave the ISR, so the leader waits for them after this time. */
+    private static final long AHEAD_MS = 1_000;
+
+    private final Replica replica;
+    private final CopyLimits limits;
+    private final SourceStart start;
+    private final SourceEpochs epochs = new SourceEpochs();
+    private final SourceDelay delay = new SourceDelay();
+    private CopyTerms terms;
+
+    /** The question that comes before the next fetch, or null. */
+    private SourceQuestion question;
+    /** True if {@link #question} looks for the offset at which the logs diverge. */
+    private boolean diverging;
+
+    private long notBeforeMs = Long.MIN_VALUE;
+    private long contactMs = Long.MIN_VALUE;
+    private Stop stop;
+    /** The problem that the fetcher has reported, or null. */
+    private Stop trouble;
+    /** The source's log start offset, if the next fetch may leave out all below it; else 0. */
+    private long skipTo;
+    /** The end of the last skip, to which the log start offset rises without a wait. */
+    private long skipped;
+
+    private long lostOffsets;
+    /** A log end offset whose epoch the source cannot compare, or -1. */
+    private long incomparable = -1;
+    /** The epoch of a batch that had to wait for a higher leader epoch, or -1 (M11). */
+    private int awaitedEpoch = -1;
+    /** The bytes appended since the high watermark was last at the log end offset, and the times of the first and the last. */
+    private long aheadBytes;
+
+    private long aheadFromMs;
+    private long aheadToMs;
+
+    public MirrorCopy(Replica replica, CopyLimits limits, CopyTerms terms) {
+        this.replica = replica;
+        this.limits = limits;
+        this.terms = terms;
+        this.start = new SourceStart(limits.believeStartMs());
+    }
+
+    /** Takes the current terms, and the time of the last response of a fetch session, which omits idle partitions. */
+    public void review(CopyTerms current, long sessionContactMs) {
+        terms = current;
+        contactMs = Math.max(contactMs, sessionContactMs);
+        if (follows() && localObstacle() == null && replica.stagedEnd() >= delay.sourceHighWatermark()) {
+            start.heldUntil(contactMs);
+        }
+    }
+
+    // ---- questions ----
+
+    /** Returns the next question; null during a pause. */
+    public SourceQuestion next(long nowMs) {
+        boolean ahead = replica.highWatermark() < replica.stagedEnd()
+                && (aheadBytes >= limits.aheadBytes() || aheadToMs - aheadFromMs >= AHEAD_MS);
+        return ahead || nowMs < notBeforeMs || localObstacle() != null ? null : open();
+    }
+
+    /** Returns the only question whose answer counts now. */
+    private SourceQuestion open() {
+        long end = replica.stagedEnd();
+        if (question != null) {
+            return question;
+        }
+        return skipTo > end
+                ? new SourceQuestion.Records(skipTo, -1)
+                : new SourceQuestion.Records(end, end == incomparable ? -1 : lastEpoch());
+    }
+
+    /** Returns the leader epoch of the last batch; -1 if the log has none above its start (M16). */
+    public int lastEpoch() {
+        return replica.stagedEnd() > replica.logStart() ? replica.epochs().latestEpoch() : -1;
+    }
+
+    private String localObstacle() {
+        PartitionState state = replica.state();
+        if (state.copy().cutAt() != CopyState.NO_CUT) {
+            return "the controllers to note its rewind";
+        } else if (state.underMinIsr()) {
+            return "its ISR to reach min.insync.replicas";
+        }
+        return awaitedEpoch >= state.leaderEpoch() ? "a leader epoch above that of the source" : null;
+    }
+
+    // ---- answers ----
+
+    /** Returns false for an answer that is out of date. */
+    private boolean accepts(SourceQuestion asked, long nowMs) {
+        contactMs = nowMs;
+        trouble = null;
+        if (!asked.equals(open())) {
+            return false;
+        }
+        question = null;
+        return true;
+    }
+
+    /**
+     * Takes a response without an error, and returns the pieces that the replica must append now.
+     *
+     * @param batches one piece for each batch
+     */
+    public List<Piece> fetched(
+            SourceQuestion.Records asked,
+            long highWatermark,
+            long logStart,
+            List<Piece> batches,
+            long nowMs,
+            long wallMs) {
+        if (!accepts(asked, nowMs)) {
+            return List.of();
+        }
+        long end = replica.stagedEnd();
+        boolean skips = asked.offset() > end;
+        start.named(logStart, nowMs);
+        if (skips && logStart < asked.offset()) {
+            skipTo = 0;
+            return List.of();
+        }
+        delay.named(highWatermark, replica.highWatermark(), nowMs);
+        // A response that was too full for the partition says nothing about its next batch.
+        if (!batches.isEmpty() || highWatermark <= asked.offset() || hasDiverged()) {
+            stop = null;
+        }
+        if (localObstacle() != null || !inOrder(asked.offset(), highWatermark, batches, nowMs)) {
+            return List.of();
+        }
+        List<Piece> pieces = skips && highWatermark <= asked.offset() && batches.isEmpty()
+                ? List.of(Piece.filler(
+                        end, asked.offset(), Math.max(0, replica.epochs().latestEpoch())))
+                : admitted(asked.offset(), batches, nowMs, wallMs);
+        if (!pieces.isEmpty()) {
+            if (skips) {
+                lostOffsets += end == 0 ? 0 : asked.offset() - end;
+                skipped = asked.offset();
+            }
+            countAhead(pieces, nowMs);
+        }
+        return pieces;
+    }
+
+    /** No checksum covers the offset and the epoch of a batch, and damage there must not pass for a gap. */
+    private boolean inOrder(long offset, long highWatermark, List<Piece> batches, long nowMs) {
+        long end = offset;
+        int epoch = replica.epochs().latestEpoch();
+        for (Piece batch : batches) {
+            boolean overlaps = end == offset ? batch.to() <= end : batch.from() < end;
+            if (overlaps || batch.epoch() < epoch || batch.from() > Math.max(end, highWatermark)) {
+                damaged(end, "has an offset or a leader epoch that is out of order", nowMs);
+                return false;
+            }
+            end = batch.to();
+            epoch = batch.epoch();
+        }
+        return true;
+    }
+
+    /** Returns the batches up to the first that must wait, with fillers between them. */
+    private List<Piece> admitted(long offset, List<Piece> batches, long nowMs, long wallMs) {
+        List<Piece> pieces = new ArrayList<>(batches.size());
+        long end = replica.stagedEnd();
+        int epoch = replica.epochs().latestEpoch();
+        for (Piece batch : batches) {
+            if (batch.epoch() >= replica.state().leaderEpoch()) {
+                awaitedEpoch = batch.epoch();
+                break;
+            }
+            if (terms.late(wallMs) && (batch.thinned() || batch.from() > Math.max(end, offset))) {
+                String reason =
+                        "the copy has been behind for longer than delete.retention.ms, and the source has compacted"
+                                + " the records from offset " + end + " on, so deleted keys could stay for ever";
+                stop(new Stop(Cause.LATE, reason, -1, true), nowMs);
+                break;
+            }
+            if (batch.from() > end) {
+                question = epochs.fill(new EpochAndOffset(epoch, end), batch, start.latest(), pieces);
+                if (question != null) {
+                    break;
+                }
+            }
+            pieces.add(batch.restFrom(end));
+            end = batch.to();
+            epoch = batch.epoch();
+        }
+        return pieces;
+    }
+
+    private void countAhead(List<Piece> pieces, long nowMs) {
+        if (replica.highWatermark() == replica.stagedEnd()) {
+            aheadBytes = 0;
+            aheadFromMs = nowMs;
+        }
+        aheadToMs = nowMs;
+        for (Piece piece : pieces) {
+            aheadBytes += piece.size();
+        }
+    }
+
+    /** Takes a response that names the source's last epoch at or below the asked one, and its end. */
+    public void diverged(SourceQuestion.Records asked, EpochAndOffset sourceEnd, long logStart, long nowMs) {
+        if (!accepts(asked, nowMs)) {
+            return;
+        }
+        if (logStart >= asked.offset() && !hasDiverged()) {
+            // The log may end with the fillers of a skip, whose epoch is a guess.
+            incomparable = asked.offset();
+        } else {
+            compare(sourceEnd, nowMs);
+        }
+    }
+
+    public void epochEnded(SourceQuestion.EpochEnd asked, EpochAndOffset sourceEnd, long nowMs) {
+        if (!accepts(asked, nowMs)) {
+            return;
+        }
+        if (diverging) {
+            compare(sourceEnd, nowMs);
+        } else {
+            epochs.answered(asked, sourceEnd);
+        }
+    }
+
+    /** Goes back to an epoch that both logs have. A follower would truncate at each of these steps (R6.30). */
+    private void compare(EpochAndOffset sourceEnd, long nowMs) {
+        EpochAndOffset ours = replica.epochs().endOffsetFor(sourceEnd.epoch(), replica.stagedEnd());
+        diverging = !ours.isUndefined() && ours.epoch() < sourceEnd.epoch();
+        if (diverging) {
+            question = new SourceQuestion.EpochEnd(ours.epoch());
+        } else if (ours.isUndefined()) {
+            notBeforeMs = nowMs + REPEAT_MS;
+        } else {
+            divergesAt(Math.min(ours.offset(), sourceEnd.offset()), nowMs);
+        }
+    }
+
+    public void outOfRange(SourceQuestion.Records asked, long nowMs) {
+        if (accepts(asked, nowMs)) {
+            skipTo = 0;
+            question = new SourceQuestion.Bounds();
+        }
+    }
+
+    public void bounds(long earliest, long latest, long nowMs) {
+        if (!accepts(new SourceQuestion.Bounds(), nowMs)) {
+            return;
+        }
+        long end = replica.stagedEnd();
+        if (latest < end) {
+            divergesAt(latest, nowMs);
+        } else if (hasDiverged()) {
+            stop(stop, nowMs);
+        } else if (earliest > end) {
+            start.named(earliest, nowMs);
+            delay.named(latest, replica.highWatermark(), nowMs);
+            overtaken(end, earliest, nowMs);
+        } else {
+            // Converted batches have the epoch 0, and their source may have no history of epochs at all (M14).
+            incomparable = lastEpoch() == 0 ? end : -1;
+            notBeforeMs = nowMs + REPEAT_MS;
+            trouble(
+                    Cause.SOURCE_FAILS,
+                    "the source refuses to continue at offset " + end + " after the leader epoch " + lastEpoch());
+        }
+    }
+
+    /** A new copy has nothing to lose, so it begins at the source's log start offset at once. */
+    private void overtaken(long end, long earliest, long nowMs) {
+        if (end > 0 && start.believed(terms) <= end) {
+            notBeforeMs = nowMs + REPEAT_MS;
+        } else if (end > 0 && terms.protectedTopic()) {
+            String reason = "the source has deleted the offsets " + end + " to " + (earliest - 1)
+                    + " before they were copied, and a topic with deletion.protection does not skip them";
+            stop(new Stop(Cause.OVERTAKEN, reason, -1, false), nowMs);
+        } else {
+            skipTo = earliest;
+        }
+    }
+
+    // ---- stops ----
+
+    private void divergesAt(long offset, long nowMs) {
+        // The source's answer rises with its log start offset.
+        long cut = hasDiverged() ? Math.min(offset, stop.cutAt()) : offset;
+        String reason = "the source lacks the records at the offsets " + cut + " to " + (replica.stagedEnd() - 1)
+                + ", which the copy has";
+        stop(new Stop(Cause.DIVERGED, reason, cut, false), nowMs);
+    }
+
+    private boolean hasDiverged() {
+        return stop != null && stop.cause() == Cause.DIVERGED;
+    }
+
+    /** Stops before a batch that cannot be stored. It is never skipped, because another replica of the source may have it whole. */
+    public void damaged(long offset, String fault, long nowMs) {
+        stop(new Stop(Cause.DAMAGED, "the source's batch at offset " + offset + " " + fault, -1, false), nowMs);
+    }
+
+    private void stop(Stop reason, long nowMs) {
+        stop = reason;
+        notBeforeMs = nowMs + limits.retryMs();
+    }
+
+    /** Notes a problem that the fetcher has found and retries by itself. A null cause ends it, and so does any answer. */
+    public void trouble(Cause cause, String reason) {
+        trouble = cause == null ? null : new Stop(cause, reason, -1, cause != Cause.SOURCE_FAILS);
+    }
+
+    /**
+     * Returns the reason why the partition is not copied, or null.
+     *
+     * @param completeFrom the log cannot be cut below this offset, up to which it is compacted (G1.37)
+     */
+    public Stop obstacle(long completeFrom) {
+        if (stop == null || (trouble != null && trouble.anew())) {
+            return trouble;
+        }
+        return hasDiverged() && stop.cutAt() < completeFrom
+                ? new Stop(stop.cause(), stop.reason(), stop.cutAt(), true)
+                : stop;
+    }
+
+    private boolean follows() {
+        return stop == null && trouble == null && !diverging;
+    }
+
+    // ---- deletion and progress ----
+
+    /** Returns the event that raises the log start offset towards the source's; null if none is due (M13). */
+    public ReplicaEvent dueDeletion() {
+        long wanted = follows() && !terms.protectedTopic() ? Math.max(skipped, start.believed(terms)) : skipped;
+        long target = Math.min(wanted, replica.highWatermark());
+        return target > replica.logStart() ? new ReplicaEvent.SourceDeleted(target) : null;
+    }
+
+    /** Returns the offset below which the copy's own retention may delete. */
+    public long retentionLimit() {
+        return terms.protectedTopic() && follows() ? replica.highWatermark() : 0;
+    }
+
+    public long lostOffsets() {
+        return lostOffsets;
+    }
+
+    public MirrorProgress.Source source(boolean lacksRoom, long sessionContactMs, long nowMs) {
+        long lastContactMs = Math.max(contactMs, sessionContactMs);
+        String waitsFor = lacksRoom ? "room on the disk of its leader" : localObstacle();
+        if (waitsFor == null && follows() && start.latest() > Math.max(skipTo, replica.stagedEnd())) {
+            waitsFor = "the source to confirm that it has deleted the records below offset " + start.latest();
+        }
+        return new MirrorProgress.Source(
+                diverging || hasDiverged() ? -1 : delay.sourceHighWatermark(),
+                start.latest() > replica.logStart() && !terms.protectedTopic() ? start.latest() : -1,
+                delay.delayMs(replica.highWatermark(), nowMs),
+                lastContactMs == Long.MIN_VALUE ? -1 : Math.max(0, nowMs - lastContactMs),
+                lostOffsets,
+                waitsFor);
+    }
+}

@@ -1,0 +1,287 @@
+package io.tidemark.broker.partition;
+
+import io.tidemark.broker.core.mirror.CopyTerms;
+import io.tidemark.broker.core.mirror.MirrorCopy;
+import io.tidemark.broker.core.mirror.SourceQuestion;
+import io.tidemark.broker.core.replica.Replica;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorProgress;
+import io.tidemark.model.metadata.MirroredTopic;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Connects a partition with the {@link Sources} while this broker leads it for a mirror. It runs a {@link MirrorCopy}: it hands
+ * out its questions, passes the source's answers to it, and has the replica append the result. Called on the partition loop only.
+ */
+public final class MirroredPartition {
+    private final OpenPartition partition;
+    private final LogWriter writer;
+
+    /** Null unless this broker leads the partition, and a mirror copies it. */
+    private MirrorCopy copy;
+    /** The rewind that {@link #copy} began with. The next one makes its knowledge void. */
+    private int rewoundEpoch;
+    /** The question that the sources were last notified of. */
+    private SourceQuestion announced;
+    /** The number of responses that wait for their turn. */
+    private int queued;
+    /** The batches that the replica is staging. */
+    private List<CopiedBatches.Run> runs = List.of();
+
+    private MirrorProgress.Cause loggedCause;
+    /** As last counted: the log of a paused partition belongs to another thread. */
+    private int openTransactions;
+
+    MirroredPartition(OpenPartition partition, LogWriter writer) {
+        this.partition = partition;
+        this.writer = writer;
+    }
+
+    public PartitionId id() {
+        return partition.id();
+    }
+
+    public LogName name() {
+        return partition.name();
+    }
+
+    /** Returns the leader epoch of the last copied batch, or -1. A leader of the source with a lower one is out of date (M16). */
+    public int lastEpoch() {
+        return copy == null ? -1 : copy.lastEpoch();
+    }
+
+    /** Returns the next question; null during a pause, whose end {@link Sources#moved} reports. */
+    public SourceQuestion next() {
+        announced = copy == null || queued > 0 || lacksRoom() ? null : copy.next(nowMs());
+        return announced;
+    }
+
+    /** Must be called each second, and when the mirror has changed: this class has no timers. */
+    public void review() {
+        tell(() -> copy.review(terms(), sources().contactMs(this)));
+    }
+
+    /**
+     * Receives a response without an error.
+     *
+     * @param records writable batches of format 2, or null
+     * @param release runs when the records are written or not needed
+     */
+    public void fetched(
+            SourceQuestion.Records asked, long highWatermark, long logStart, ByteBuffer records, Runnable release) {
+        queued++;
+        partition.work().add(new Work() {
+            @Override
+            public boolean afterWrite() {
+                return true;
+            }
+
+            @Override
+            public ReplicaEvent run() {
+                queued--;
+                return copy == null ? null : take(asked, highWatermark, logStart, lacksRoom() ? null : records);
+            }
+
+            @Override
+            public void end() {
+                runs = List.of();
+                if (writer.hasStaged() && !partition.work().stopped()) {
+                    writer.releaseOnceWritten(release);
+                } else {
+                    release.run();
+                }
+                advance();
+            }
+
+            @Override
+            public void refuse() {
+                release.run();
+            }
+        });
+    }
+
+    private ReplicaEvent take(SourceQuestion.Records asked, long highWatermark, long logStart, ByteBuffer records) {
+        SourceBatches batches =
+                new SourceBatches(records, partition.replica().epochs().latestEpoch());
+        long lostBefore = copy.lostOffsets();
+        try {
+            runs = batches.runs(copy.fetched(
+                    asked,
+                    highWatermark,
+                    logStart,
+                    batches.sound(),
+                    nowMs(),
+                    sources().wallClockMs()));
+        } catch (IOException e) {
+            copy.damaged(asked.offset(), e.getMessage(), nowMs());
+        }
+        if (copy.lostOffsets() != lostBefore) {
+            OpenPartition.LOG.warn(
+                    "[{}] skips the offsets {} to {}: the source deleted them before they were copied; raise its retention",
+                    name(),
+                    partition.replica().stagedEnd(),
+                    asked.offset() - 1);
+        }
+        List<ReplicaEvent.CopiedRun> offsets = new ArrayList<>(runs.size());
+        for (CopiedBatches.Run run : runs) {
+            offsets.add(run.offsets());
+        }
+        return offsets.isEmpty() ? null : new ReplicaEvent.SourceFetched(offsets);
+    }
+
+    public void diverged(SourceQuestion.Records asked, EpochAndOffset sourceEnd, long logStart) {
+        tell(() -> copy.diverged(asked, sourceEnd, logStart, nowMs()));
+    }
+
+    public void outOfRange(SourceQuestion.Records asked) {
+        tell(() -> copy.outOfRange(asked, nowMs()));
+    }
+
+    public void epochEnded(SourceQuestion.EpochEnd asked, EpochAndOffset sourceEnd) {
+        tell(() -> copy.epochEnded(asked, sourceEnd, nowMs()));
+    }
+
+    public void bounds(long earliest, long latest) {
+        tell(() -> copy.bounds(earliest, latest, nowMs()));
+    }
+
+    /** See {@link MirrorCopy#trouble}. */
+    public void trouble(MirrorProgress.Cause cause, String reason) {
+        tell(() -> copy.trouble(cause, reason));
+    }
+
+    private void tell(Runnable news) {
+        partition.work().run(() -> {
+            if (copy != null) {
+                news.run();
+                advance();
+            }
+        });
+    }
+
+    // ---- called by the other parts of the partition ----
+
+    ByteBuffer bytes(int run) {
+        return runs.get(run).bytes();
+    }
+
+    /** Begins, continues or ends the copy, after anything that may have changed the replica. */
+    void replicaChanged() {
+        Replica replica = partition.replica();
+        boolean wanted = replica.leadsMirror() && sources() != null;
+        if (!wanted || rewound()) {
+            end();
+        }
+        if (copy == null && wanted) {
+            copy = new MirrorCopy(replica, sources().limits(), terms());
+            rewoundEpoch = replica.state().copy().rewoundEpoch();
+            sources().start(this);
+        }
+        advance();
+    }
+
+    void end() {
+        if (copy != null) {
+            copy = null;
+            sources().stop(this);
+        }
+    }
+
+    private boolean rewound() {
+        return rewoundEpoch != partition.replica().state().copy().rewoundEpoch();
+    }
+
+    private void advance() {
+        if (copy == null) {
+            return;
+        }
+        MirrorProgress.Stop stop = copy.obstacle(0);
+        MirrorProgress.Cause cause = stop == null ? null : stop.cause();
+        if (cause != loggedCause && cause != MirrorProgress.Cause.SOURCE_FAILS) {
+            loggedCause = cause;
+            partition
+                    .loop()
+                    .log(
+                            name(),
+                            () -> stop == null
+                                    ? "is copied again"
+                                    : "is not copied: " + stop.reason() + "; see tidemark mirror status");
+        }
+        SourceQuestion before = announced;
+        if (!Objects.equals(before, next())) {
+            sources().moved(this);
+        }
+        ReplicaEvent deletion = copy.dueDeletion();
+        if (deletion != null) {
+            partition.work().tell(deletion);
+        }
+    }
+
+    private CopyTerms terms() {
+        ClusterImage image = sources().image();
+        MirroredTopic topic = image.mirrors().topic(id().topicId());
+        Mirror mirror = image.mirrors().of(id().topicId());
+        TopicSettings settings = partition.settings();
+        return new CopyTerms(
+                Boolean.parseBoolean(image.topicConfig(name().topic(), "deletion.protection")),
+                mirror != null && mirror.phase() == Mirror.Phase.SWITCHING,
+                topic == null ? 0 : topic.caughtUpMs(),
+                settings.compacted() ? settings.log().compaction().deleteRetentionMs() : Long.MAX_VALUE);
+    }
+
+    /** Returns the offset below which retention may delete although the partition is copied. */
+    long retentionLimit() {
+        return copy == null ? 0 : copy.retentionLimit();
+    }
+
+    /** See {@link PartitionHost#progress}. */
+    MirrorProgress progress() {
+        Replica replica = partition.replica();
+        if (replica == null
+                || !replica.leads()
+                || replica.leadsMirror() != (copy != null)
+                || (copy != null && rewound())) {
+            return null;
+        }
+        if (!partition.work().paused()) {
+            openTransactions = 0;
+            partition.log().producers().forEachOpen((producer, state) -> openTransactions++);
+        }
+        return new MirrorProgress(
+                name().topic(),
+                id().partition(),
+                replica.state().leaderEpoch(),
+                replica.state().copy().mode(),
+                replica.logStart(),
+                partition.stableOffset(),
+                replica.highWatermark(),
+                replica.stagedEnd(),
+                replica.fork(),
+                openTransactions,
+                copy == null ? null : copy.source(lacksRoom(), sources().contactMs(this), nowMs()),
+                copy == null ? null : copy.obstacle(partition.log().cleaned().completeFrom()));
+    }
+
+    private boolean lacksRoom() {
+        return partition.directory().room().low();
+    }
+
+    private Sources sources() {
+        return partition.loop().sources();
+    }
+
+    private long nowMs() {
+        return partition.loop().now().ms();
+    }
+}

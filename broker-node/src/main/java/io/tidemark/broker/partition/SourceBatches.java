@@ -1,0 +1,101 @@
+package io.tidemark.broker.partition;
+
+import io.tidemark.broker.core.mirror.Piece;
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.storage.compaction.BatchBuilder;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.EndMarker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The batches that a source has sent for one partition. This class verifies them, and builds the bytes that the log stores
+ * (M9). Like a follower it unpacks no records, since the source has validated them.
+ */
+final class SourceBatches {
+    /** The fillers for this many offsets take 2 MB. */
+    private static final long LONGEST_GAP = 1L << 46;
+
+    private final ByteBuffer bytes;
+    private final List<Piece> sound = new ArrayList<>();
+    private String fault;
+
+    /** @param lastEpoch of the log; a batch without a leader epoch gets the one before it, or 0 (M14) */
+    SourceBatches(ByteBuffer records, int lastEpoch) {
+        bytes = records == null ? ByteBuffer.allocate(0) : records.slice();
+        int epoch = Math.max(0, lastEpoch);
+        for (int at = 0; bytes.limit() - at >= BatchHeader.SIZE; ) {
+            BatchHeader header = BatchHeader.read(bytes, at);
+            if (header.sizeInBytes() > bytes.limit() - at) {
+                // The last batch did not fit into the response.
+                return;
+            } else if (header.leaderEpoch() == -1) {
+                BatchHeader.assign(bytes, at, header.baseOffset(), epoch);
+                header = BatchHeader.read(bytes, at);
+            }
+            fault = faultOf(header, at);
+            if (fault != null) {
+                return;
+            }
+            epoch = header.leaderEpoch();
+            int size = header.count() == 0 ? 0 : header.sizeInBytes();
+            sound.add(new Piece(header.baseOffset(), header.nextOffset(), epoch, at, size, header.isThinned()));
+            at += header.sizeInBytes();
+        }
+    }
+
+    private String faultOf(BatchHeader header, int at) {
+        if (!header.isPlausible() || header.count() - 1 > header.lastOffsetDelta()) {
+            return "has an invalid header";
+        } else if (!BatchHeader.checksumMatches(bytes, at, header.sizeInBytes())) {
+            return "has a wrong checksum";
+        }
+        return header.isControl() && header.count() > 0 && EndMarker.of(header, bytes, at) == null
+                ? "is an invalid marker"
+                : null;
+    }
+
+    /** Returns the batches before the first damaged one; throws if the response begins with that. */
+    List<Piece> sound() throws IOException {
+        if (fault != null && sound.isEmpty()) {
+            throw new IOException(fault);
+        }
+        return sound;
+    }
+
+    /** Returns the bytes of these pieces. Unchanged neighbours of one epoch form one run, and are not copied. */
+    List<CopiedBatches.Run> runs(List<Piece> pieces) throws IOException {
+        List<CopiedBatches.Run> runs = new ArrayList<>(1);
+        for (int i = 0; i < pieces.size(); ) {
+            Piece first = pieces.get(i++);
+            Piece last = first;
+            boolean unchanged = first.size() > 0 && bytes.getLong(first.position()) == first.from();
+            while (unchanged
+                    && i < pieces.size()
+                    && pieces.get(i).size() > 0
+                    && pieces.get(i).epoch() == first.epoch()) {
+                last = pieces.get(i++);
+            }
+            ByteBuffer sent = bytes.slice(first.position(), last.position() + last.size() - first.position());
+            runs.add(new CopiedBatches.Run(
+                    new ReplicaEvent.CopiedRun(first.from(), last.to(), first.epoch()),
+                    unchanged ? sent : rebuilt(first, sent)));
+        }
+        return runs;
+    }
+
+    private static ByteBuffer rebuilt(Piece piece, ByteBuffer sent) throws IOException {
+        if (piece.to() - piece.from() > LONGEST_GAP) {
+            throw new IOException("is missing, like more than " + LONGEST_GAP + " offsets behind it");
+        }
+        try {
+            return piece.size() == 0
+                    ? BatchBuilder.fillers(piece.from(), piece.to(), piece.epoch())
+                    : BatchBuilder.rest(sent, piece.from());
+        } catch (IOException | RuntimeException e) {
+            throw new IOException("begins earlier, and cannot be unpacked to trim it", e);
+        }
+    }
+}

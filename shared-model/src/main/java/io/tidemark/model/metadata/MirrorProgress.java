@@ -1,0 +1,81 @@
+package io.tidemark.model.metadata;
+
+/**
+ * The state of one partition of a mirror, as its leader sees it. Brokers gather these values for the mirror's status.
+ *
+ * @param fork the offset at which the copied batches end; -1 until the switch. Only an upper bound if it equals a log start
+ *     offset above 0
+ * @param source null unless the partition is being copied
+ * @param stop null unless something at the source keeps the partition from copying
+ */
+public record MirrorProgress(
+        String topic,
+        int partition,
+        int leaderEpoch,
+        CopyState.Mode mode,
+        long logStart,
+        long stableOffset,
+        long highWatermark,
+        long logEnd,
+        long fork,
+        int openTransactions,
+        Source source,
+        Stop stop) {
+
+    /**
+     * What the leader has learnt from the source. Another leader begins without this knowledge.
+     *
+     * @param highWatermark the source's; -1 until the source has confirmed that the logs do not diverge
+     * @param pendingStart a log start offset of the source that the copy has yet to adopt, or -1 (M13)
+     * @param delayMs for how long, at most, the leader has known of records that are not committed here
+     * @param contactAgoMs the time since the source's last answer; -1 if it has never answered
+     * @param lostOffsets the offsets that the source deleted before they were copied
+     * @param waitsFor the reason for a pause that needs no rewind, in words that follow "waits for"; or null
+     */
+    public record Source(
+            long highWatermark,
+            long pendingStart,
+            long delayMs,
+            long contactAgoMs,
+            long lostOffsets,
+            String waitsFor) {}
+
+    /**
+     * Says why a partition is not copied, and what a rewind would do about it (M18).
+     *
+     * @param cutAt the offset from which the copy has records that the source lacks, or -1
+     * @param anew true if a rewind must copy the whole topic again
+     */
+    public record Stop(Cause cause, String reason, long cutAt, boolean anew) {}
+
+    public enum Cause {
+        /** The source lacks records that the copy has (M17). */
+        DIVERGED,
+        /** The source has deleted records that a protected copy lacks (M13). */
+        OVERTAKEN,
+        /** The source may have removed tombstones or markers that the copy lacks (M20). */
+        LATE,
+        /** The source sends a batch that no log may have. */
+        DAMAGED,
+        SOURCE_DELETED,
+        /** The source has another topic of the same name (M19). */
+        SOURCE_REPLACED,
+        /** The source cannot be reached, or refuses the requests. This says nothing about its log. */
+        SOURCE_FAILS
+    }
+
+    /** True if the source's log or topic has changed in a way that the copy must not follow. */
+    public boolean stopped() {
+        return stop != null && stop.cause() != Cause.SOURCE_FAILS;
+    }
+
+    /** True if the copy has committed all that the source had at the last contact. */
+    public boolean caughtUp() {
+        return stop == null && source != null && source.highWatermark() >= 0 && behind() == 0;
+    }
+
+    /** Returns the number of offsets that the copy is known to lack. */
+    public long behind() {
+        return source == null ? 0 : Math.max(0, source.highWatermark() - highWatermark);
+    }
+}
