@@ -214,6 +214,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void driverOfMirrorsIsPure() {
+        isPure("core.driver");
+    }
+
+    @Test
     void rulesOfCutsArePure() {
         isPure("core.cut");
     }

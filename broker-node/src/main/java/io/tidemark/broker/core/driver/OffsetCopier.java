@@ -1,0 +1,156 @@
+package io.tidemark.broker.core.driver;
+
+import io.tidemark.broker.core.driver.GroupCommit.Outcome;
+import io.tidemark.broker.core.driver.GroupCommit.Row;
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.MirrorProgress;
+import io.tidemark.model.metadata.MirrorStatus;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Commits the offsets of a {@link Reading} in the local cluster, and remembers them so that it sends only changes (M25). */
+final class OffsetCopier {
+    private static final long REFRESH_MS = 24 * 3_600_000L;
+
+    /** The driver's memory of one group in one partition. */
+    private static final class Position {
+        long atSource = -1;
+        /** See {@link Row#loweredFrom}; it stays until the coordinator has taken the lower offset. */
+        long loweredFrom = -1;
+        /** The last row that the coordinator has taken; null to send the next one even if it is equal. */
+        Row taken;
+    }
+
+    private final Map<String, Map<PartitionId, Position>> positions = new HashMap<>();
+    /** The groups with local members, each with true for a share group. */
+    private final Map<String, Boolean> busy = new TreeMap<>();
+    /** The groups that have kept a higher offset than the source's at their last commit. */
+    private final Set<String> ahead = new TreeSet<>();
+    /** The token and the time of the last reading whose offsets were all sent, also the unchanged ones. */
+    private String token = "";
+
+    private MonoTime refreshed;
+
+    /** Returns a sentence for each reason why a group may lack its offsets. */
+    List<String> commit(Round round, Reading reading, Map<PartitionId, MirrorProgress> progress) {
+        refreshIfDue(round.local().now(), reading);
+        List<String> missing = new ArrayList<>(reading.groups().problems());
+        List<GroupCommit> commits = new ArrayList<>();
+        for (SourceCluster.Group group : reading.groups().groups()) {
+            List<Row> rows = new ArrayList<>();
+            for (SourceCluster.Offset offset : group.offsets()) {
+                TopicState copy = round.copyOf(offset.topic(), reading.topics().get(offset.topic()));
+                PartitionState state = copy == null ? null : copy.partition(offset.partition());
+                if (state != null && offset.offset() == SourceCluster.Offset.UNSTABLE) {
+                    missing.add("group " + group.id() + " has offsets in an open transaction");
+                } else if (state != null) {
+                    long limit = limit(round.forks(copy), offset.partition(), progress.get(state.id()));
+                    change(position(group.id(), state.id()), offset, state, limit)
+                            .ifPresent(rows::add);
+                }
+            }
+            if (!rows.isEmpty()) {
+                commits.add(new GroupCommit(group.id(), group.share(), rows));
+            }
+        }
+        Map<String, GroupCommit.Result> results = round.local().commit(commits);
+        busy.clear();
+        commits.forEach(commit -> note(commit, results.get(commit.group()), missing));
+        return missing;
+    }
+
+    private void refreshIfDue(MonoTime now, Reading reading) {
+        boolean daily = refreshed == null || now.since(refreshed) >= REFRESH_MS;
+        if (daily) {
+            refreshed = now;
+            positions
+                    .keySet()
+                    .retainAll(reading.groups().groups().stream()
+                            .map(SourceCluster.Group::id)
+                            .collect(Collectors.toSet()));
+        }
+        if (daily || !token.equals(reading.token())) {
+            token = reading.token();
+            ahead.clear();
+            positions.values().forEach(group -> group.values().forEach(position -> position.taken = null));
+        }
+    }
+
+    /** Returns the offset up to which both clusters have the same records; -1 if it is unknown. */
+    private static long limit(List<Long> forks, int partition, MirrorProgress row) {
+        if (partition < forks.size()) {
+            return forks.get(partition);
+        } else if (row == null || row.source() == null) {
+            return -1;
+        }
+        return row.stopped() && row.stop().cutAt() >= 0
+                ? Math.min(row.stop().cutAt(), row.highWatermark())
+                : row.highWatermark();
+    }
+
+    private static Optional<Row> change(
+            Position position, SourceCluster.Offset offset, PartitionState state, long limit) {
+        if (offset.offset() < position.atSource) {
+            position.loweredFrom = Math.max(position.loweredFrom, position.atSource);
+        }
+        position.atSource = offset.offset();
+        // A consumer would wait for a leader of a higher epoch (M11). The epoch of a clamped offset is unknown.
+        int epoch = offset.offset() <= limit && offset.leaderEpoch() < state.leaderEpoch() ? offset.leaderEpoch() : -1;
+        Row row = new Row(
+                state.id().topicId().toString(),
+                offset.partition(),
+                Math.min(offset.offset(), limit),
+                epoch,
+                offset.metadata(),
+                Math.min(position.loweredFrom, limit));
+        return limit < 0 || row.equals(position.taken) ? Optional.empty() : Optional.of(row);
+    }
+
+    private void note(GroupCommit commit, GroupCommit.Result result, List<String> missing) {
+        String group = commit.group();
+        boolean taken = result.outcome() == Outcome.DONE || result.outcome() == Outcome.AHEAD;
+        for (Row row : commit.rows()) {
+            Position position = position(group, new PartitionId(TopicId.parse(row.topicId()), row.partition()));
+            // A failed commit may have taken effect.
+            position.taken = taken ? row : null;
+            position.loweredFrom = taken ? -1 : position.loweredFrom;
+        }
+        switch (result.outcome()) {
+            case DONE -> ahead.remove(group);
+            case AHEAD -> ahead.add(group);
+            case BUSY -> busy.put(group, commit.share());
+            case FAILED -> missing.add("cannot commit the offsets of group " + group + ": " + result.reason());
+        }
+    }
+
+    private Position position(String group, PartitionId id) {
+        return positions.computeIfAbsent(group, first -> new HashMap<>()).computeIfAbsent(id, first -> new Position());
+    }
+
+    List<String> busyGroups() {
+        return List.copyOf(busy.keySet());
+    }
+
+    List<String> busyShareGroups() {
+        return busy.keySet().stream().filter(busy::get).toList();
+    }
+
+    List<String> notes() {
+        return ahead.isEmpty()
+                ? List.of()
+                : List.of(
+                        "these groups are further here than at the source, and would skip records after a switch; unless they have read here, reset them with 'tidemark group seek': "
+                                + MirrorStatus.some(ahead));
+    }
+}

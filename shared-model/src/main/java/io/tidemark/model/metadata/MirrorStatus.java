@@ -1,0 +1,161 @@
+package io.tidemark.model.metadata;
+
+import io.tidemark.model.Quantities;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Says how far a mirror is, and what is in its way. Any broker builds this value from its image, the progress that the
+ * leaders report, and the last report of the driver, without asking the source. The mirror tool, {@code health}, the metrics
+ * and the console all show it.
+ *
+ * @param partitionCount also counts the partitions whose leaders have not answered
+ * @param caughtUp true if nothing is in the way, and records and group offsets are at most a few seconds behind
+ * @param delayMs that of the partition which is furthest behind its source
+ * @param obstacles sentences about everything that needs a remedy
+ * @param notes sentences about everything else that a user should know before the switch
+ * @param driver null until a driver has finished a round, and if it does not answer
+ */
+public record MirrorStatus(
+        String name,
+        long version,
+        Mirror.Phase phase,
+        int topicCount,
+        int partitionCount,
+        boolean caughtUp,
+        long recordsBehind,
+        long delayMs,
+        List<String> obstacles,
+        List<String> notes,
+        DriverReport driver,
+        List<MirrorProgress> partitions) {
+    /**
+     * The {@link OwnResource} that describes as a list of these values. The parameter {@code name} selects one mirror,
+     * {@code partitions=false} skips the leaders, and {@code sync} gives the driver a token for {@link DriverReport#synced}.
+     */
+    public static final String RESOURCE = "~mirrors";
+
+    /** Under load a copy is always a little behind. */
+    private static final long CAUGHT_UP_MS = 5_000;
+
+    private static final int NAMED = 5;
+
+    /**
+     * The findings of the driver's last round.
+     *
+     * @param synced the last token for which the driver has read all topics and groups after it got that token, and has
+     *     committed the offsets (M26); empty if there is none
+     * @param contactMs the wall-clock time at which the source last answered this driver; 0 if it never did
+     * @param offsetsMs the wall-clock time at which the source had the offsets that were last copied in full; 0 if none were
+     * @param offsetsHeldBy why newer offsets wait (M24); empty if they do not
+     * @param losses a sentence for each topic whose source has deleted records before they were copied (M13)
+     * @param busyGroups the groups that keep their own offsets, because they have local members (M25)
+     * @param busyShareGroups the share groups among them
+     * @param missingUsers the source's SCRAM users that have no password here
+     */
+    public record DriverReport(
+            String synced,
+            long contactMs,
+            long offsetsMs,
+            String offsetsHeldBy,
+            List<String> problems,
+            List<String> notes,
+            List<String> losses,
+            List<String> busyGroups,
+            List<String> busyShareGroups,
+            List<String> missingUsers) {}
+
+    /** @param progress null if the leaders were not asked */
+    public static MirrorStatus of(
+            ClusterImage image, Mirror mirror, List<MirrorProgress> progress, DriverReport driver) {
+        List<MirroredTopic> topics = image.mirrors().topicsOf(mirror.name());
+        int count = topics.stream()
+                .mapToInt(tie -> image.anyTopic(tie.id()).partitions().size())
+                .sum();
+        List<MirrorProgress> rows = progress == null ? List.of() : progress;
+        List<MirrorProgress> copied =
+                rows.stream().filter(row -> row.source() != null).toList();
+        List<String> obstacles = new ArrayList<>(driver == null ? List.of() : driver.problems());
+        if (mirror.phase() == Mirror.Phase.HALTED) {
+            obstacles.add(
+                    "nothing is copied, because the controllers were recovered from an image that may lack a switch; if there was none, repeat 'tidemark mirror start "
+                            + mirror.name() + "'");
+        }
+        obstacles.addAll(
+                grouped(rows, row -> row.stop() == null ? null : row.stop().reason()));
+        List<String> notes = notesOf(driver);
+        notes.addAll(grouped(
+                copied,
+                row -> row.source().waitsFor() == null
+                        ? null
+                        : "the copy waits for " + row.source().waitsFor()));
+        if (progress != null && rows.size() < count) {
+            notes.add("no leader has reported on " + Quantities.count(count - rows.size(), "partition"));
+        }
+        long delayMs =
+                copied.stream().mapToLong(row -> row.source().delayMs()).max().orElse(0);
+        boolean caughtUp = obstacles.isEmpty()
+                && rows.size() >= count
+                && delayMs <= CAUGHT_UP_MS
+                && copied.stream().allMatch(row -> row.source().highWatermark() >= 0)
+                && driver != null
+                && driver.offsetsMs() > 0
+                && driver.offsetsHeldBy().isEmpty();
+        return new MirrorStatus(
+                mirror.name(),
+                mirror.version(),
+                mirror.phase(),
+                topics.size(),
+                count,
+                caughtUp,
+                copied.stream().mapToLong(MirrorProgress::behind).sum(),
+                delayMs,
+                obstacles,
+                notes,
+                driver,
+                rows);
+    }
+
+    private static List<String> notesOf(DriverReport driver) {
+        List<String> notes = new ArrayList<>();
+        if (driver == null) {
+            notes.add("the broker that copies topics and group offsets has not reported yet");
+            return notes;
+        }
+        notes.addAll(driver.losses());
+        if (!driver.offsetsHeldBy().isEmpty()) {
+            notes.add("group offsets wait: " + driver.offsetsHeldBy());
+        }
+        if (!driver.busyGroups().isEmpty()) {
+            notes.add("these groups have members here, and keep their own offsets: " + some(driver.busyGroups()));
+        }
+        if (!driver.missingUsers().isEmpty()) {
+            notes.add("passwords cannot be copied; add these users here: " + String.join(", ", driver.missingUsers()));
+        }
+        notes.addAll(driver.notes());
+        return notes;
+    }
+
+    /** Returns one line for all partitions with the same sentence. A partition without one has null. */
+    private static List<String> grouped(List<MirrorProgress> rows, Function<MirrorProgress, String> sentence) {
+        Map<String, List<String>> names = new LinkedHashMap<>();
+        rows.stream()
+                .filter(row -> sentence.apply(row) != null)
+                .forEach(row -> names.computeIfAbsent(sentence.apply(row), first -> new ArrayList<>())
+                        .add(row.topic() + "-" + row.partition()));
+        return names.entrySet().stream()
+                .map(line -> some(line.getValue()) + ": " + line.getKey())
+                .toList();
+    }
+
+    /** Lists the first few names, and counts the others. */
+    public static String some(Collection<String> names) {
+        return names.stream().limit(NAMED).collect(Collectors.joining(", "))
+                + (names.size() > NAMED ? " and " + (names.size() - NAMED) + " more" : "");
+    }
+}
