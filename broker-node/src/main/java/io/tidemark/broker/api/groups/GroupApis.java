@@ -135,7 +135,8 @@ public final class GroupApis {
         calls.answer(
                 call,
                 (coordinator, context) -> coordinator.consumerGroupHeartbeat(context, request.data()),
-                ConsumerGroupHeartbeatResponse::new);
+                data -> new ConsumerGroupHeartbeatResponse(
+                        data.setErrorCode(calls.heartbeatError(request.data().memberEpoch(), data.errorCode()))));
     }
 
     /** Returns an empty list if no group was ever used in the cluster. An error would make clients retry. */

@@ -44,6 +44,17 @@ final class GroupCalls {
                 : question;
     }
 
+    /**
+     * Returns the error for a member's heartbeat. A member that comes over from the source of a mirror finds a group that
+     * has only offsets, or none yet. The coordinator's GROUP_ID_NOT_FOUND would end the client; after UNKNOWN_MEMBER_ID it
+     * joins, and then learns if the id belongs to another type of group (M34).
+     */
+    short heartbeatError(int memberEpoch, short error) {
+        return memberEpoch > 0 && error == Errors.GROUP_ID_NOT_FOUND.code() && groups.mayHaveMovedIn()
+                ? Errors.UNKNOWN_MEMBER_ID.code()
+                : error;
+    }
+
     /** Responds with the result of {@code respond}, on a thread of the coordinator. */
     <T> void answer(Call call, Question<T> question, Function<T, AbstractResponse> respond) {
         respond(call, ask(call, question).thenApply(respond));

@@ -74,7 +74,9 @@ public final class StreamsApis {
         calls.answer(
                 call,
                 (coordinator, context) -> coordinator.streamsGroupHeartbeat(context, request),
-                result -> new StreamsGroupHeartbeatResponse(withTopics(call, result)));
+                result -> new StreamsGroupHeartbeatResponse(withTopics(call, result)
+                        .setErrorCode(calls.heartbeatError(
+                                request.memberEpoch(), result.data().errorCode()))));
     }
 
     /** Responds if this broker serves no streams groups (Q1.5). Clients show a text of their own for that error. */

@@ -180,6 +180,13 @@ public final class Groups implements AutoCloseable {
                         .leader();
     }
 
+    /** True if a mirror has brought topics into this cluster, so that members may come from another one. */
+    public boolean mayHaveMovedIn() {
+        return image.get().topics().values().stream()
+                .anyMatch(topic ->
+                        topic.partition(0) != null && topic.partition(0).copy().mirrored());
+    }
+
     /** True if no group has been used in this cluster yet. */
     public boolean neverUsed() {
         return image.get().topic(TOPIC) == null;

@@ -61,10 +61,14 @@ public final class DeadLetters {
         if (!name.startsWith(broker.letterPrefix())) {
             failed("the name " + name + " must begin with " + broker.letterPrefix() + " (" + ShareSettings.LETTER_PREFIX
                     + ")");
-        } else if (topic == null && broker.createsLetterTopics()) {
+        } else if (topic == null
+                && broker.createsLetterTopics()
+                && !image.mirrors().reserves(name)) {
             create(name);
         } else if (topic == null || topic.partitions().isEmpty()) {
             failed(missing(name));
+        } else if (!topic.partition(0).copy().writable()) {
+            failed("topic " + name + " is sealed or a mirror's copy; they wait until a switch makes it writable");
         } else if (!areTakenBy(name, image)) {
             failed("set " + ENABLE + "=true for topic " + name);
         } else {

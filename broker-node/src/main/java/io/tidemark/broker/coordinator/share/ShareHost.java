@@ -188,7 +188,13 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     /** Lets the core see the time, the configuration and the log as they are now. */
     void look() {
         lookAsked = false;
-        tell(new ShareEvent.LogStartMoved(place.partition().replica().logStart()));
+        // The driver replaces the stored state of a topic that has become a mirror's copy.
+        boolean replaced = core.isLoaded() && place.partition().state().copy().copied();
+        tell(
+                replaced
+                        ? new ShareEvent.Ended()
+                        : new ShareEvent.LogStartMoved(
+                                place.partition().replica().logStart()));
     }
 
     @Override

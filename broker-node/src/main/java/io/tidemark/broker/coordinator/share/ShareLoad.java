@@ -40,6 +40,13 @@ final class ShareLoad {
     }
 
     void start() {
+        if (place.partition().state().copy().copied()) {
+            // The start offset comes from the source, and its members still get the records there.
+            place.loop()
+                    .post(() -> receiver.notLoaded(
+                            Errors.NONE, "the topic is a mirror's copy, and hands out no records before the switch"));
+            return;
+        }
         place.askCoordinator(place.key().read(place.epoch()), outcome -> {
             if (outcome.succeeded()) {
                 read(((ReadShareGroupStateResponse) outcome.response())

@@ -36,8 +36,11 @@ record SharePlace(
         return QueueSettings.of(configs.of(key.group()), context.settings());
     }
 
-    /** The group reads below this offset (Q5.6). */
+    /** The group reads below this offset (Q5.6). A copied partition hands out nothing. */
     long visibleEnd(QueueSettings settings) {
+        if (partition.state().copy().copied()) {
+            return 0;
+        }
         return settings.committed()
                 ? partition.stableOffset()
                 : partition.replica().highWatermark();
