@@ -278,6 +278,7 @@ class ArchitectureTest {
                 .check(MAIN);
         uses("net", "latency", "security.access", "security.login", "partition.loop", "storage.log", "storage.io")
                 .check(MAIN);
+        uses("net.source", with(PARTITIONS, "net", "net.peer", "core.mirror")).check(MAIN);
         uses("net.quota", "net").check(MAIN);
         uses("net.relay", "net", "net.peer", "security.login").check(MAIN);
         uses("health.charts", with(PARTITIONS, "net", "net.relay")).check(MAIN);

@@ -1,12 +1,13 @@
 package io.tidemark.broker.mirror;
 
 import io.tidemark.config.SavedText;
+import io.tidemark.model.metadata.Mirror;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -17,13 +18,11 @@ import org.apache.kafka.common.protocol.Errors;
  * stay out of the metadata because they hold secrets, and name classes and paths that no request may choose (M3).
  */
 public record SourceFiles(Path directory) {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,239}");
-
     /** Throws InvalidRequestException for a name that could lead out of the directory. */
     static void checkName(String mirror) {
-        if (mirror == null || !NAME.matcher(mirror).matches()) {
-            throw Errors.INVALID_REQUEST.exception(
-                    "the name of a mirror consists of letters, digits, '.', '_' and '-'");
+        String problem = Mirror.nameProblem(Objects.requireNonNullElse(mirror, ""));
+        if (problem != null) {
+            throw Errors.INVALID_REQUEST.exception(problem);
         }
     }
 

@@ -80,10 +80,6 @@ public final class SourceLink {
         this.failed = failed;
     }
 
-    Endpoint endpoint() {
-        return endpoint;
-    }
-
     /** True if the next request needs no new connection. */
     boolean connected() {
         return versions != null && connection.usable();

@@ -1,0 +1,84 @@
+package io.tidemark.broker.mirror;
+
+import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.Relay;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MirrorProgress;
+import io.tidemark.model.metadata.MirroredTopic;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Gathers the progress of a mirror's partitions from their leaders, with one question to each broker. Nothing is cached,
+ * and no method blocks.
+ *
+ * @param workers encode and decode the answers, which may have thousands of rows
+ */
+public record ProgressSurvey(Supplier<ClusterImage> image, Partitions partitions, Relay relay, Executor workers) {
+    /** Takes the name of a mirror. */
+    public static final Question<String, Answer> QUESTION = new Question<>(-8, String.class, Answer.class);
+
+    private static final long PATIENCE_MS = 1_000;
+
+    /** The partitions that one broker leads. */
+    public record Answer(List<MirrorProgress> partitions) {}
+
+    /** Returns the partitions in order, without those whose leader does not answer within a second. */
+    public CompletableFuture<List<MirrorProgress>> gather(String mirror) {
+        return joined(image.get().brokers().values().stream()
+                .filter(broker -> !broker.fenced())
+                .map(broker -> relay.ask(broker.id(), QUESTION, mirror)
+                        .within(PATIENCE_MS, workers)
+                        .thenApply(answer -> answer.map(Answer::partitions).orElse(List.of())))
+                .toList());
+    }
+
+    /** Like {@link #gather}, for the partitions that this broker leads. */
+    public CompletableFuture<List<MirrorProgress>> local(String mirror) {
+        Set<TopicId> topics = image.get().mirrors().topicsOf(mirror).stream()
+                .map(MirroredTopic::id)
+                .collect(Collectors.toSet());
+        return joined(partitions.loops().stream()
+                .map(loop -> CompletableFuture.supplyAsync(() -> on(loop, topics), loop::post)
+                        .completeOnTimeout(List.of(), PATIENCE_MS, TimeUnit.MILLISECONDS))
+                .toList());
+    }
+
+    private static List<MirrorProgress> on(PartitionLoop loop, Set<TopicId> topics) {
+        return loop.hosts().stream()
+                .filter(host -> topics.contains(host.id().topicId()))
+                .map(PartitionHost::progress)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** During an election two brokers may report one partition; the newer leader counts. */
+    private CompletableFuture<List<MirrorProgress>> joined(List<CompletableFuture<List<MirrorProgress>>> parts) {
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+                .thenApplyAsync(
+                        done -> {
+                            Map<MirrorProgress, MirrorProgress> newest =
+                                    new TreeMap<>(Comparator.comparing(MirrorProgress::topic)
+                                            .thenComparingInt(MirrorProgress::partition));
+                            BinaryOperator<MirrorProgress> newer =
+                                    BinaryOperator.maxBy(Comparator.comparingInt(MirrorProgress::leaderEpoch));
+                            parts.forEach(part -> part.join().forEach(row -> newest.merge(row, row, newer)));
+                            return List.copyOf(newest.values());
+                        },
+                        workers);
+    }
+}
