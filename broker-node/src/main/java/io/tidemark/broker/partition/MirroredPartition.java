@@ -14,6 +14,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirroredTopic;
+import io.tidemark.model.metadata.Protection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -234,7 +235,7 @@ public final class MirroredPartition {
         Mirror mirror = image.mirrors().of(id().topicId());
         TopicSettings settings = partition.settings();
         return new CopyTerms(
-                Boolean.parseBoolean(image.topicConfig(name().topic(), "deletion.protection")),
+                Protection.covers(image, name().topic()),
                 mirror != null && mirror.phase() == Mirror.Phase.SWITCHING,
                 topic == null ? 0 : topic.caughtUpMs(),
                 settings.compacted() ? settings.log().compaction().deleteRetentionMs() : Long.MAX_VALUE);

@@ -29,6 +29,7 @@ import java.util.Map;
  *   walks number of random paths to follow ({@link Walks}); 0 for every order of events
  *   fsync 1 if only synced records count: a power loss then takes only the others, and the broker keeps its seat
  *   copy  1 if a tool fills the topic from {@link Source}; 2 if it may also make it writable, at any moment
+ *   mirror 1 if that copy is a mirror, and a forced switch makes it writable
  *   E     offset up to which the tool copies, at most 4
  *   level metadata level of the cluster; below 2 an older copy is taken for the directory itself
  *   D     ISR changes that are executed twice; must be 0 for the invariants to hold (B9 relies on at most once)
@@ -67,6 +68,7 @@ record Bounds(Map<String, Integer> values, List<Integer> isr) {
         values.put("walks", 0);
         values.put("fsync", 0);
         values.put("copy", 0);
+        values.put("mirror", 0);
         values.put("E", Source.END);
         values.put("level", MetadataLevel.LATEST);
         return values;

@@ -106,7 +106,8 @@ final class Broker {
         } else if (input instanceof Input.Append) {
             step(new ReplicaEvent.ProduceRequested(token++, (short) 1, Long.MAX_VALUE, 1, ProducerVerdict.FRESH));
         } else if (input instanceof Input.Fill fill) {
-            step(Source.request(replica.stagedEnd(), fill.to()));
+            long end = replica.stagedEnd();
+            step(replica.leadsMirror() ? Source.fetched(end, fill.to()) : Source.request(end, fill.to()));
         } else if (input instanceof Input.Sync) {
             sync();
         } else if (input instanceof Input.Slow slow) {
@@ -188,6 +189,8 @@ final class Broker {
         } else if (effect instanceof Effect.StageFetched fetched) {
             write(records.size(), atHand.subList(fetched.from(), fetched.to()));
         } else if (effect instanceof Effect.StageCopied copied) {
+            write(records.size(), List.of(copied.epoch()));
+        } else if (effect instanceof Effect.StageMirrored copied) {
             write(records.size(), List.of(copied.epoch()));
         } else if (effect instanceof Effect.StageFillers gap) {
             write(gap.from(), Collections.nCopies((int) (gap.to() - gap.from()), gap.epoch()));

@@ -5,6 +5,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.Check;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BrokerState;
@@ -12,6 +13,8 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
@@ -39,6 +42,7 @@ import java.util.Set;
 final class Images {
     static final String CLUSTER = "explored";
     private static final String TOPIC = "t";
+    private static final String MIRROR = "m";
     static final QuorumCommand.LogRef LOG = new QuorumCommand.LogRef(TOPIC, 0);
     /** Distance between the indexes of two registrations. */
     private static final int REGISTRATION = 10_000;
@@ -94,8 +98,8 @@ final class Images {
             image = after(image, registration(id, "first", -1, "boot", List.of(), DirectoryState.UNKNOWN));
             image = after(image, new QuorumCommand.UnfenceBroker(ref(image, id)));
         }
-        image = after(image, creation(bounds));
-        TopicState topic = bounds.get("copy") == 0
+        image = bounds.get("mirror") == 1 ? mirrored(image, bounds) : after(image, creation(bounds));
+        TopicState topic = image.topic(TOPIC) != null
                 ? image.topic(TOPIC)
                 : image.hiddenTopics().values().iterator().next();
         partition = new PartitionId(topic.id(), 0);
@@ -113,6 +117,18 @@ final class Images {
         first = intern(image);
     }
 
+    private ClusterImage mirrored(ClusterImage image, Bounds bounds) {
+        Map<String, String> configs = Map.of(ClusterImage.MIN_ISR_KEY, String.valueOf(bounds.get("min")));
+        Mirror.Settings settings = new Mirror.Settings("source", List.of(TOPIC), 0, Cluster.BROKERS, configs, false);
+        ClusterImage started = after(
+                image, new QuorumCommand.OrderMirror(new MirrorOrder.Start(MIRROR, Mirror.NO_VERSION, settings), ""));
+        MirrorOrder.SourceTopic topic =
+                new MirrorOrder.SourceTopic(TOPIC, new TopicId(7, 7).toString(), 1, Source.LAST_EPOCH, Map.of());
+        long version = started.mirrors().named(MIRROR).version();
+        return after(
+                started, new QuorumCommand.OrderMirror(new MirrorOrder.Follow(MIRROR, version, List.of(topic)), ""));
+    }
+
     private static QuorumCommand creation(Bounds bounds) {
         Map<String, String> configs = Map.of(ClusterImage.MIN_ISR_KEY, String.valueOf(bounds.get("min")));
         if (bounds.get("copy") == 0) {
@@ -125,6 +141,11 @@ final class Images {
 
     /** The command that makes the copied topic of this image writable. */
     QuorumCommand naming(int image) {
+        Mirror mirror = images.get(image).mirrors().named(MIRROR);
+        if (mirror != null) {
+            return new QuorumCommand.OrderMirror(
+                    new MirrorOrder.Step(MIRROR, mirror.version(), MirrorOrder.Kind.FORCE), "");
+        }
         return new QuorumCommand.NameTopics(
                 Map.of(partition.topicId(), (long) partition(image).leaderEpoch()), false, 1, "");
     }

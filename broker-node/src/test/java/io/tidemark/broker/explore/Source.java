@@ -4,6 +4,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** The log that a tool copies into the explored partition. It begins with a gap, and has one between two epochs. */
 final class Source {
@@ -22,6 +23,13 @@ final class Source {
                 .filter(run -> run.from() >= from && run.to() <= to)
                 .toList();
         return new ReplicaEvent.CopyRequested(0, from, to, runs, Long.MAX_VALUE);
+    }
+
+    /** Returns these offsets as the leader of a mirror appends them. */
+    static ReplicaEvent.SourceFetched fetched(long from, long to) {
+        return new ReplicaEvent.SourceFetched(LongStream.range(from, to)
+                .mapToObj(offset -> new ReplicaEvent.CopiedRun(offset, offset + 1, COPY.get((int) offset)))
+                .toList());
     }
 
     /** Throws {@link Breach} unless the log is a beginning of the copy, with exactly the epochs of its records. */
