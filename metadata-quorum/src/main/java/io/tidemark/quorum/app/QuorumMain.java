@@ -271,7 +271,8 @@ public final class QuorumMain {
             description = "checks whether controllers can start from that image; changes nothing")
     int checkImage(@Parameters(paramLabel = "FILE") Path image) throws IOException {
         NewQuorum.Beginning from = NewQuorum.Beginning.read(image, Uuids.random());
-        out.println(image + " is intact: the state at index " + from.index() + " (term " + from.term() + ")");
+        out.println(
+                image + " is intact: the state at index " + from.recovery().index() + " (term " + from.term() + ")");
         return 0;
     }
 
@@ -298,8 +299,8 @@ public final class QuorumMain {
         }
         for (QuorumVoter voter : voters) {
             NewQuorum.write(directories.get(voter.id()), voter.id(), clusterId, voters, from);
-            out.println("controller " + voter.id() + " starts from the image at index " + from.index() + " (term "
-                    + from.term() + ")");
+            out.println("controller " + voter.id() + " starts from the image at index "
+                    + from.recovery().index() + " (term " + from.term() + ")");
         }
         return 0;
     }

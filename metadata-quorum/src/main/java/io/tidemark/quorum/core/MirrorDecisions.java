@@ -33,7 +33,8 @@ import java.util.List;
  * </pre>
  */
 public final class MirrorDecisions {
-    private static final int MAX_FENCE_LENGTH = 1 << 20;
+    /** The note may name every topic, and must leave room in an entry for a record about each. */
+    private static final int MAX_FENCE_LENGTH = 3_000_000;
 
     private final MirrorChange change;
     private final Mirror mirror;
@@ -54,9 +55,9 @@ public final class MirrorDecisions {
         }
     }
 
-    /** Returns the records that halt all copying in an image from which the controllers are recovered. */
-    public static List<MetadataRecord> halt(ClusterImage image) {
-        return image.mirrors().all().stream()
+    /** Returns the entry that halts all mirrors in an image from which the controllers are recovered. It may lack a switch. */
+    public static MetadataEntry halt(ClusterImage image) {
+        List<MetadataRecord> records = image.mirrors().all().stream()
                 .filter(one -> one.phase().fetches())
                 .<MetadataRecord>map(one -> new MetadataRecord.MirrorSet(new Mirror(
                         one.name(),
@@ -68,6 +69,12 @@ public final class MirrorDecisions {
                         one.fence(),
                         one.dropped())))
                 .toList();
+        return new MetadataEntry(
+                image.tip(),
+                image.timestampMs(),
+                Causes.controller("HaltMirrors", ""),
+                records,
+                new QuorumReply.Done());
     }
 
     private QuorumReply decide(MirrorOrder order) {

@@ -55,6 +55,7 @@ final class CauseWords {
             case "Bootstrap" -> "the history of the cluster begins" + firstUsers(entry);
             case "CreateAcls", "DeleteAcls", "AlterScramCredentials", "RestoreUser", "AlterClientQuotas" ->
                 client(cause) + " " + EventWords.some(AccessWords.deeds(entry.records()), "; ");
+            case "OrderMirror" -> client(cause) + " " + MirrorWords.deeds(entry);
             case "ElectLeaders" -> client(cause) + " asked for an election";
             case "AlterReassignments" -> client(cause) + " asked for other replicas";
             case "AlterConfigs" ->

@@ -76,6 +76,8 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
             return ofUndo.topicId();
         } else if (record instanceof MetadataRecord.OfRestore ofRestore) {
             return ofRestore.topicId();
+        } else if (record instanceof MetadataRecord.OfMirrorTopic ofMirror) {
+            return ofMirror.topicId();
         }
         return record instanceof MetadataRecord.TopicDeleted deleted ? deleted.topicId() : null;
     }

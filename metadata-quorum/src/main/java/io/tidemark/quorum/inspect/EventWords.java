@@ -56,6 +56,7 @@ final class EventWords {
             case "NameTopics" -> topics(" restored from a backup by ", true);
             case "PurgeTopics" -> topics(" purged by ", false);
             case "CreatePartitions" -> topics(" extended by ", true);
+            case "OrderMirror" -> MirrorWords.deeds(step.entry()).isEmpty() ? null : reason();
             case "AlterPartition" -> "";
             case "ReportDisks" -> DiskEvents.isRoutine(step) ? null : reason() + moves();
             case "RegisterBroker", "UnfenceBroker" -> broker(cause.brokerId());

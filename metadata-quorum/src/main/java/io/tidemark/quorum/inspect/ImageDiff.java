@@ -1,5 +1,6 @@
 package io.tidemark.quorum.inspect;
 
+import com.google.common.collect.Sets;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.BrokerState;
@@ -98,6 +99,7 @@ final class ImageDiff {
                 "last backup",
                 RecordFields.backup(before.backups().last()),
                 RecordFields.backup(after.backups().last()));
+        diff.note("cluster", "mirrors", MirrorWords.all(before), MirrorWords.all(after));
         diff.brokers();
         diff.topics();
         diff.disks();
@@ -117,13 +119,14 @@ final class ImageDiff {
         }
     }
 
-    /** Returns the fields that differ, if any do; the two maps have the same keys. */
+    /** Returns the fields that differ, if any do. */
     private static Optional<Difference> compare(
             String kind, String name, Map<String, Object> left, Map<String, Object> right) {
         List<String> was = new ArrayList<>();
         List<String> is = new ArrayList<>();
         List<String> change = new ArrayList<>();
-        left.forEach((key, value) -> {
+        Sets.union(left.keySet(), right.keySet()).forEach(key -> {
+            Object value = left.get(key);
             Object other = right.get(key);
             if (!Objects.equals(value, other)) {
                 String field = FIELDS.getOrDefault(key, key);

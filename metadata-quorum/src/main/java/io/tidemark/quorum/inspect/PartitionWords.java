@@ -1,5 +1,6 @@
 package io.tidemark.quorum.inspect;
 
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
@@ -62,7 +63,9 @@ final class PartitionWords {
             words.add("the longer log leads");
         }
         if (after.recovering() && !before.recovering()) {
-            words.add("an unclean election: records may be lost");
+            long cut = after.copy().cutAt();
+            words.add(
+                    cut == CopyState.NO_CUT ? "an unclean election: records may be lost" : "cut back to offset " + cut);
         }
     }
 
@@ -73,6 +76,10 @@ final class PartitionWords {
     }
 
     private void rest() {
+        list(
+                "mode",
+                MirrorWords.word(before.copy().mode()),
+                MirrorWords.word(after.copy().mode()));
         if (before.recovering() && !after.recovering()) {
             words.add("recovered");
         }

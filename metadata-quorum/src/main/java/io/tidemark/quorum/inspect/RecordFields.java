@@ -40,6 +40,8 @@ final class RecordFields {
             undo(fields, ofUndo, names);
         } else if (record instanceof MetadataRecord.OfRestore ofRestore) {
             restore(fields, ofRestore, names);
+        } else if (record instanceof MetadataRecord.OfMirror ofMirror) {
+            MirrorWords.fields(fields, ofMirror, names);
         } else if (record instanceof MetadataRecord.BackupNoted noted) {
             fields.putAll(backup(noted.note()));
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
@@ -194,6 +196,7 @@ final class RecordFields {
         fields.put("unproven", PartitionText.reports(state.unproven()));
         if (!state.copy().isNone()) {
             fields.put("copied", state.copy().copied());
+            fields.put("sealed", state.copy().sealed());
             fields.put("firstOwnEpoch", state.copy().firstOwnEpoch());
         }
     }

@@ -53,6 +53,9 @@ final class StateJson {
         row.put("acls", AccessWords.fields(access, "acl"));
         row.put("users", AccessWords.fields(access, "user"));
         row.put("quotas", AccessWords.fields(access, "quota"));
+        if (!image.mirrors().isEmpty()) {
+            row.put("mirrors", MirrorWords.all(image));
+        }
         return Json.of(row);
     }
 

@@ -4,9 +4,11 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.codec.SnapshotCodec;
 import io.tidemark.model.codec.UnreadableException;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.QuorumQuery.Recovery;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
+import io.tidemark.quorum.core.MirrorDecisions;
 import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.RecoveryFile;
 import java.io.IOException;
@@ -55,8 +57,9 @@ public final class NewQuorum {
                 throw new IOException(digest + " is missing; export writes it together with the image");
             }
             byte[] bytes = keyframe.verifiedBytes();
+            ClusterImage image;
             try {
-                ClusterImage image = SnapshotCodec.decode(bytes);
+                image = SnapshotCodec.decode(bytes);
                 if (image.index() > keyframe.index() || image.level() == 0) {
                     throw new IOException(file + " holds the state at index " + image.index() + ", but its name says "
                             + keyframe.index());
@@ -64,8 +67,14 @@ public final class NewQuorum {
             } catch (UnreadableException e) {
                 throw new IOException(file + " cannot be read: " + e.getMessage(), e);
             }
-            return new Beginning(
-                    keyframe.term(), keyframe.index(), bytes, new Recovery(id, keyframe.index(), before(keyframe)));
+            Recovery recovery = new Recovery(id, keyframe.index(), before(keyframe));
+            MetadataEntry halt = MirrorDecisions.halt(image);
+            if (halt.records().isEmpty()) {
+                return new Beginning(keyframe.term(), keyframe.index(), bytes, recovery);
+            }
+            // The halt takes an index of its own, so that a broker which has the old image notices it.
+            long index = keyframe.index() + 1;
+            return new Beginning(keyframe.term(), index, SnapshotCodec.encode(image.apply(index, halt)), recovery);
         }
 
         /** Returns the recoveries in the history of the image itself. */

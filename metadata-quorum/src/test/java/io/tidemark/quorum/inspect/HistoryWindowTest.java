@@ -12,6 +12,8 @@ import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.quorum.files.DirectorySource;
@@ -223,6 +225,33 @@ class HistoryWindowTest {
                     .filteredOn(turn -> turn.state().equals("fenced"))
                     .map(HistoryOutline.Turn::index)
                     .containsExactlyElementsOf(fences);
+        }
+    }
+
+    @Test
+    void ordersOfAMirrorAreToldWithoutTheNamesOfItsTopics() throws IOException {
+        try (FixtureLog log = new FixtureLog(directory)) {
+            log.run(new QuorumCommand.Bootstrap(MetadataLevel.MIRRORS, Map.of()));
+            log.start(1);
+            Mirror.Settings settings = new Mirror.Settings("east", List.of("salaries"), 0, 1, Map.of(), true);
+            log.run(new QuorumCommand.OrderMirror(new MirrorOrder.Start("old", 0, settings), "me"));
+            long version = log.image().mirrors().named("old").version();
+            MirrorOrder.SourceTopic topic =
+                    new MirrorOrder.SourceTopic("salaries", new TopicId(1, 1).toString(), 1, 0, Map.of());
+            log.run(new QuorumCommand.OrderMirror(new MirrorOrder.Follow("old", version, List.of(topic)), "me"));
+            log.run(new QuorumCommand.OrderMirror(new MirrorOrder.Step("old", version, MirrorOrder.Kind.FORCE), "me"));
+            log.committed();
+        }
+        try (DirectorySource source = new DirectorySource(directory, finding -> {})) {
+            HistoryWindow window = new HistoryWindow(source, BYTES);
+            assertThat(new EventSearch(new Only("salaries"), "salaries", -1)
+                            .from(window, 0, true, 99, () -> true)
+                            .toString())
+                    .contains("created copies", "made topics writable and set the mirror old to forced");
+            assertThat(new EventSearch(new Only("orders"), null, -1)
+                            .from(window, 0, true, 99, () -> true)
+                            .toString())
+                    .doesNotContain("salaries");
         }
     }
 }

@@ -24,7 +24,8 @@ final class MirrorCodec {
                 .setRetentionFromMs(copy.retentionFromMs())
                 .setForeign(copy.foreign())
                 .setMirrored(copy.mirrored())
-                .setRewoundEpoch(copy.rewoundEpoch());
+                .setRewoundEpoch(copy.rewoundEpoch())
+                .setCountedIds(copy.countedIds());
         return (copy.cutAt() == CopyState.NO_CUT ? builder : builder.setCutAt(copy.cutAt())).build();
     }
 
@@ -36,7 +37,8 @@ final class MirrorCodec {
                 copy.getForeign(),
                 copy.getMirrored(),
                 copy.getRewoundEpoch(),
-                copy.hasCutAt() ? copy.getCutAt() : CopyState.NO_CUT);
+                copy.hasCutAt() ? copy.getCutAt() : CopyState.NO_CUT,
+                copy.getCountedIds());
     }
 
     static <T> T known(T[] values, int ordinal) {

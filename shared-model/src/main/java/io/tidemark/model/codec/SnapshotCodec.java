@@ -37,6 +37,7 @@ public final class SnapshotCodec {
                 .setTimestampMs(image.timestampMs())
                 .setHistoryId(image.historyId())
                 .setLevel(image.level())
+                .setCountedIds(image.backups().countedIds())
                 .setNextProducerId(image.nextProducerId());
         if (image.level() > MetadataLevel.OLDEST) {
             // Controllers of the oldest level accept any number as the level, but stop at this field (R7.99).
@@ -112,6 +113,7 @@ public final class SnapshotCodec {
         snapshot.getRestoresList()
                 .forEach(one -> builder.restoreUnfinished(Protos.topicId(one.getTopic()), one.getKey()));
         snapshot.getMirrorsList().forEach(record -> builder.restoreMirrors(MirrorCodec.record(record)));
+        builder.restoreCountedIds(snapshot.getCountedIds());
         snapshot.getRetiringList().forEach(builder::restoreRetiring);
         snapshot.getDisksList().forEach(record -> builder.restore(DiskCodec.record(record)));
         snapshot.getAccessList().forEach(record -> builder.restoreAccess(AccessCodec.record(record)));

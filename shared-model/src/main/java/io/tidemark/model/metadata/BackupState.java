@@ -10,7 +10,7 @@ import org.organicdesign.fp.collections.PersistentHashMap;
  * finished. A restore that is repeated finds its topics here (W9). Immutable.
  */
 public final class BackupState {
-    static final BackupState EMPTY = new BackupState(null, PersistentHashMap.empty(), 0);
+    static final BackupState EMPTY = new BackupState(null, PersistentHashMap.empty(), 0, 0);
 
     private final LastBackup last;
     private final ImMap<TopicId, String> restores;
@@ -18,10 +18,13 @@ public final class BackupState {
     /** The sum of the {@link StateDigest}s of {@link #restores}. */
     private final long restoresDigest;
 
-    private BackupState(LastBackup last, ImMap<TopicId, String> restores, long restoresDigest) {
+    private final long countedIds;
+
+    private BackupState(LastBackup last, ImMap<TopicId, String> restores, long restoresDigest, long countedIds) {
         this.last = last;
         this.restores = restores;
         this.restoresDigest = restoresDigest;
+        this.countedIds = countedIds;
     }
 
     /** Null if no backup of this cluster was made. */
@@ -34,23 +37,36 @@ public final class BackupState {
         return restores;
     }
 
+    /** The number of producer ids that this cluster gave out before {@link MetadataLevel#BACKUPS}, counting from 0 (M21). */
+    public long countedIds() {
+        return countedIds;
+    }
+
+    BackupState withCountedIds(long count) {
+        return count == countedIds ? this : new BackupState(last, restores, restoresDigest, count);
+    }
+
     long digest() {
-        return restoresDigest + (last == null ? 0 : StateDigest.of(last));
+        return restoresDigest + countedIds + (last == null ? 0 : StateDigest.of(last));
     }
 
     BackupState with(LastBackup note) {
-        return new BackupState(note, restores, restoresDigest);
+        return new BackupState(note, restores, restoresDigest, countedIds);
     }
 
     BackupState with(TopicId topic, String key) {
         return new BackupState(
-                last, restores.assoc(topic, key), without(topic).restoresDigest + StateDigest.ofRestore(topic, key));
+                last,
+                restores.assoc(topic, key),
+                without(topic).restoresDigest + StateDigest.ofRestore(topic, key),
+                countedIds);
     }
 
     BackupState without(TopicId topic) {
         String key = restores.get(topic);
         return key == null
                 ? this
-                : new BackupState(last, restores.without(topic), restoresDigest - StateDigest.ofRestore(topic, key));
+                : new BackupState(
+                        last, restores.without(topic), restoresDigest - StateDigest.ofRestore(topic, key), countedIds);
     }
 }

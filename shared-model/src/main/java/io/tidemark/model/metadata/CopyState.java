@@ -12,6 +12,7 @@ package io.tidemark.model.metadata;
  * @param mirrored true if a mirror made the last copy, and not a restore; stays true after the switch
  * @param rewoundEpoch the leader epoch that the last rewind began, or 0 (M18)
  * @param cutAt the offset to which a leader must cut its log before it declares itself recovered; else {@link #NO_CUT}
+ * @param countedIds {@link BackupState#countedIds} once a mirror has switched; else 0
  */
 public record CopyState(
         Mode mode,
@@ -20,7 +21,8 @@ public record CopyState(
         boolean foreign,
         boolean mirrored,
         int rewoundEpoch,
-        long cutAt) {
+        long cutAt,
+        long countedIds) {
     /** Says from whom a leader takes batches. Records store the ordinal. */
     public enum Mode {
         WRITABLE,
@@ -36,10 +38,10 @@ public record CopyState(
     public static final int EPOCH_LEAD = 1_000;
 
     /** The state of a partition that a mirror has created. */
-    public static final CopyState MIRRORED = new CopyState(Mode.COPIED, 0, 0, true, true, 0, NO_CUT);
+    public static final CopyState MIRRORED = new CopyState(Mode.COPIED, 0, 0, true, true, 0, NO_CUT, 0);
 
     /** The state of a partition that has always been writable. */
-    public static final CopyState NONE = new CopyState(Mode.WRITABLE, 0, 0, false, false, 0, NO_CUT);
+    public static final CopyState NONE = new CopyState(Mode.WRITABLE, 0, 0, false, false, 0, NO_CUT, 0);
 
     /**
      * Producer ids from here on lie in a range that their cluster has drawn at random. Lower ones were counted from 0,
@@ -54,12 +56,12 @@ public record CopyState(
 
     /** Returns the state of a partition that a restore has created. */
     public static CopyState begun(boolean foreign) {
-        return new CopyState(Mode.COPIED, 0, 0, foreign, false, 0, NO_CUT);
+        return new CopyState(Mode.COPIED, 0, 0, foreign, false, 0, NO_CUT, 0);
     }
 
     /** Returns the state of this partition once it is writable. */
     public CopyState ended(int leaderEpoch, long restUntilMs) {
-        return new CopyState(Mode.WRITABLE, leaderEpoch, restUntilMs, foreign, mirrored, rewoundEpoch, NO_CUT);
+        return new CopyState(Mode.WRITABLE, leaderEpoch, restUntilMs, foreign, false, 0, NO_CUT, 0);
     }
 
     /** Returns the state after a mirror has set the mode, in that new leader epoch. */
@@ -68,11 +70,24 @@ public record CopyState(
             return MIRRORED.rewound(rewoundEpoch, cutAt);
         }
         return new CopyState(
-                next, copied() ? leaderEpoch : firstOwnEpoch, retentionFromMs, foreign, mirrored, rewoundEpoch, NO_CUT);
+                next,
+                copied() ? leaderEpoch : firstOwnEpoch,
+                retentionFromMs,
+                foreign,
+                mirrored,
+                rewoundEpoch,
+                NO_CUT,
+                countedIds);
+    }
+
+    CopyState withCountedIds(long count) {
+        return mirrored && !copied()
+                ? new CopyState(mode, firstOwnEpoch, retentionFromMs, foreign, true, rewoundEpoch, cutAt, count)
+                : this;
     }
 
     public CopyState rewound(int leaderEpoch, long offset) {
-        return new CopyState(mode, firstOwnEpoch, retentionFromMs, foreign, mirrored, leaderEpoch, offset);
+        return new CopyState(mode, firstOwnEpoch, retentionFromMs, foreign, mirrored, leaderEpoch, offset, countedIds);
     }
 
     public boolean copied() {
@@ -96,8 +111,11 @@ public record CopyState(
         return copied() || (retentionFromMs > 0 && wallMs < retentionFromMs);
     }
 
-    /** True if copied batches may have this id although another producer wrote them. */
+    /**
+     * True if copied batches may have this id although another producer wrote them. The producers of a mirror's source go on
+     * here, so after a switch that holds only for the ids that this cluster has given out too.
+     */
     public boolean refusesProducer(long producerId) {
-        return foreign && producerId >= 0 && producerId < FIRST_UNIQUE_PRODUCER_ID;
+        return foreign && producerId >= 0 && producerId < (mirrored ? countedIds : FIRST_UNIQUE_PRODUCER_ID);
     }
 }

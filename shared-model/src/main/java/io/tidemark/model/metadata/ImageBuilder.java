@@ -152,6 +152,10 @@ public final class ImageBuilder {
         mirrors = mirrors.with(record);
     }
 
+    public void restoreCountedIds(long count) {
+        backups = backups.withCountedIds(count);
+    }
+
     public void restoreRetiring(int broker) {
         retire(broker, true);
     }
@@ -266,7 +270,7 @@ public final class ImageBuilder {
     private void setMode(PartitionState before, MetadataRecord.ModeSet set) {
         PartitionState next = changed(before, sameLeader(before));
         int epoch = Math.max(next.leaderEpoch(), set.leastEpoch());
-        next = next.withCopy(next.copy().in(set.mode(), epoch), epoch);
+        next = next.withCopy(next.copy().in(set.mode(), epoch).withCountedIds(backups.countedIds()), epoch);
         put(next.copy().copied() ? next.withHistory(LeaderHistory.NONE) : next);
     }
 
@@ -313,6 +317,9 @@ public final class ImageBuilder {
 
     private void finalizeLevel(String feature, int newLevel) {
         if (feature.equals(MetadataLevel.FEATURE)) {
+            if (level < MetadataLevel.BACKUPS && newLevel >= MetadataLevel.BACKUPS) {
+                backups = backups.withCountedIds(nextProducerId);
+            }
             level = newLevel;
             return;
         }

@@ -128,7 +128,7 @@ public sealed interface MirrorOrder {
      *
      * @param localId the id of the local topic, which the other one has copied
      * @param leaderEpoch the highest of its partitions
-     * @param firstOwnEpochs by partition
+     * @param firstOwnEpochs by partition; with fewer than the local topic has, it is copied anew
      */
     record Successor(String localId, String id, int leaderEpoch, List<Integer> firstOwnEpochs) {}
 }

@@ -7,9 +7,10 @@ import java.util.function.Predicate;
 /**
  * The description of {@link OwnResource#MIRROR}: the part of one broker's image on which the mirror tool decides its orders.
  *
+ * @param level the metadata level; below {@link MetadataLevel#MIRRORS} all orders are refused
  * @param topics also those without a mirror, in the order of their names
  */
-public record MirrorView(List<Mirror> mirrors, List<Topic> topics) {
+public record MirrorView(int level, List<Mirror> mirrors, List<Topic> topics) {
     /**
      * A local topic. The lists go by partition.
      *
@@ -37,6 +38,7 @@ public record MirrorView(List<Mirror> mirrors, List<Topic> topics) {
     /** @param visible true for the names of the topics that the reader may see */
     public static MirrorView of(ClusterImage image, Predicate<String> visible) {
         return new MirrorView(
+                image.level(),
                 image.mirrors().all(),
                 image.topics().values().stream()
                         .filter(topic -> visible.test(topic.name()))

@@ -93,7 +93,7 @@ final class StateDigest {
                     .putBoolean(copy.foreign());
         }
         if (copy.mirrored()) {
-            hasher.putInt(copy.rewoundEpoch()).putLong(copy.cutAt());
+            hasher.putInt(copy.rewoundEpoch()).putLong(copy.cutAt()).putLong(copy.countedIds());
         }
         if (partition.history().uncommittedFrom() >= 0) {
             hasher.putInt(partition.history().uncommittedFrom());

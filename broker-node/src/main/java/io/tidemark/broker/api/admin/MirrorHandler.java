@@ -28,7 +28,7 @@ public record MirrorHandler(Supplier<ClusterImage> images) implements OwnHandler
     public void authorize(Rights rights, AclOperation operation) {
         OwnHandler.super.authorize(rights, operation);
         String tooOld = MetadataLevel.mirrorProblem(images.get().level());
-        if (tooOld != null) {
+        if (tooOld != null && operation == AclOperation.ALTER) {
             throw Errors.UNSUPPORTED_VERSION.exception(tooOld);
         }
     }
@@ -43,7 +43,7 @@ public record MirrorHandler(Supplier<ClusterImage> images) implements OwnHandler
         MirrorView view = MirrorView.of(images.get(), visible);
         List<Mirror> mirrors =
                 view.mirrors().stream().map(mirror -> mirror.naming(visible)).toList();
-        return CompletableFuture.completedFuture(new MirrorView(mirrors, view.topics()));
+        return CompletableFuture.completedFuture(new MirrorView(view.level(), mirrors, view.topics()));
     }
 
     @Override

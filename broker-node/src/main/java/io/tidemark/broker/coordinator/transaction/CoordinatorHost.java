@@ -13,6 +13,7 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
@@ -91,10 +92,7 @@ public final class CoordinatorHost implements MarkListener {
     /** Receives an image in which it {@link #isCurrent}. */
     void metadata(ClusterImage newer) {
         image = newer;
-        Leaders leaders = id -> {
-            PartitionState state = newer.partition(id);
-            return state == null ? null : new Leaders.Leader(state.leader(), state.leaderEpoch());
-        };
+        Leaders leaders = new ImageLeaders(newer);
         // B26: time alone can end this wait, so no metadata announces its end.
         boolean waits = coordinator != null && partition.replica().waitsForSecond();
         if (waits) {
@@ -237,6 +235,20 @@ public final class CoordinatorHost implements MarkListener {
             int count = BatchHeader.read(batch, batch.position()).count();
             partition.coordinator().appendDecided(batch, offset, epoch);
             offset += count;
+        }
+    }
+
+    private record ImageLeaders(ClusterImage image) implements Leaders {
+        @Override
+        public Leader of(PartitionId id) {
+            PartitionState state = image.partition(id);
+            return state == null ? null : new Leader(state.leader(), state.leaderEpoch());
+        }
+
+        @Override
+        public boolean refusesRecords(PartitionId id) {
+            PartitionState state = image.partition(id);
+            return state != null && !state.copy().writable();
         }
     }
 }

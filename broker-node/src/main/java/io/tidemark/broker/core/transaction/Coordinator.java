@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  *   Empty, Complete  --abort by a new client------------------&gt; PrepareAbort, next epoch
  *   Empty, Complete  --unused for too long--------------------&gt; (unknown)
  *   Ongoing          --EndTxn---------------------------------&gt; Prepare; next epoch for a new client
- *   Ongoing          --timeout, InitProducerId----------------&gt; PrepareAbort, next epoch
+ *   Ongoing          --timeout, InitProducerId, seal----------&gt; PrepareAbort, next epoch
  *   Prepare          --record replicated, then all markers----&gt; Complete
  * </pre>
  *
@@ -37,6 +37,9 @@ public final class Coordinator {
     private static final long LEADER_PATIENCE_MS = 100;
 
     private static final int MOST_EXPIRED_PER_TURN = 10_000;
+
+    /** A transaction has this long to end by itself after one of its partitions was sealed (M27). */
+    private static final long SEAL_PATIENCE_MS = 1_000;
 
     /**
      * The facts that a coordinator starts with.
@@ -66,6 +69,9 @@ public final class Coordinator {
     private boolean wasWritable;
 
     private long nextExpiryMs;
+
+    /** The time at which the open transactions with a sealed partition are aborted. */
+    private long sealDueMs = Long.MAX_VALUE;
 
     // The time and the effects of the step in progress.
     private long nowMs;
@@ -155,6 +161,9 @@ public final class Coordinator {
             waiting.add(id, new Waiting(token, request, deadlineMs, ErrorCode.CONCURRENT_TRANSACTIONS));
         } else if (decision instanceof Decision.Write write) {
             succeed(token, request, write(id, write.next()));
+            if (request instanceof Request.Inquire) {
+                watchSeals();
+            }
         } else if (decision instanceof Decision.Contained) {
             // Needs no proof of leadership: a later coordinator's marker fences the batch or voids this answer (T3.2).
             answerOnceReplicated(token, row);
@@ -187,13 +196,13 @@ public final class Coordinator {
                 && (init.timeoutMs() < 1 || init.timeoutMs() > settings.maxTimeoutMs())) {
             return ErrorCode.INVALID_TRANSACTION_TIMEOUT;
         } else if (request instanceof Request.Register register) {
-            return unknownAmong(register.partitions());
+            return refusalToAdd(register.partitions());
         } else if (request instanceof Request.Inquire inquiry) {
             return unknownAmong(List.of(inquiry.partition()));
         } else if (request instanceof Request.Add add) {
             return isLate(row, add, add.connection())
                     ? ErrorCode.COORDINATOR_NOT_AVAILABLE
-                    : unknownAmong(add.partitions());
+                    : refusalToAdd(add.partitions());
         } else if (request instanceof Request.End end && !end.newClient() && isLate(row, end, end.connection())) {
             return ErrorCode.COORDINATOR_NOT_AVAILABLE;
         }
@@ -211,6 +220,20 @@ public final class Coordinator {
             }
         }
         return ErrorCode.NONE;
+    }
+
+    /** A sealed or copied partition joins no transaction. Every client retries this error (M27). */
+    private ErrorCode refusalToAdd(List<TransactionPartition> partitions) {
+        return hasSealed(partitions) ? ErrorCode.CONCURRENT_TRANSACTIONS : unknownAmong(partitions);
+    }
+
+    private boolean hasSealed(Collection<TransactionPartition> partitions) {
+        for (TransactionPartition partition : partitions) {
+            if (leaders.refusesRecords(partition.id())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** T0.10. Notes the connection of an old client's request, unless the request has a wrong producer. */
@@ -311,6 +334,7 @@ public final class Coordinator {
         leaders = changed.leaders();
         writable = changed.writable();
         wasWritable |= writable;
+        watchSeals();
         if (!writable) {
             failAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         }
@@ -358,6 +382,17 @@ public final class Coordinator {
 
     // ---- time ----
 
+    private void watchSeals() {
+        sealDueMs = openInSealed().isEmpty() ? Long.MAX_VALUE : Math.min(sealDueMs, nowMs + SEAL_PATIENCE_MS);
+    }
+
+    private List<Row> openInSealed() {
+        return table.activeRows().stream()
+                .filter(row -> row.transaction().state() == TransactionState.ONGOING
+                        && hasSealed(row.transaction().partitions()))
+                .toList();
+    }
+
     private void tick() {
         if (hold.nextDeadlineMs() <= nowMs) {
             endHold();
@@ -375,6 +410,16 @@ public final class Coordinator {
                     open.aborted(open.producer(), wallMs),
                     "it was open for longer than its transaction.timeout.ms, " + open.timeoutMs());
         }
+        if (decides() && sealDueMs <= nowMs) {
+            sealDueMs = Long.MAX_VALUE;
+            for (Row row : openInSealed()) {
+                Transaction open = row.transaction();
+                abort(
+                        row,
+                        open.aborted(open.producer(), wallMs),
+                        "one of its topics is sealed for the switch of a mirror");
+            }
+        }
         if (decides() && nextExpiryMs <= nowMs) {
             List<String> unused = table.removeUnusedSince(nowMs - settings.idExpirationMs(), MOST_EXPIRED_PER_TURN);
             unused.forEach(id -> log.append(id, null, null));
@@ -391,7 +436,8 @@ public final class Coordinator {
 
     /** When the next {@link CoordinatorEvent.Tick} is due; {@link Long#MAX_VALUE} if nothing waits for time. */
     public long nextDeadlineMs() {
-        long own = decides() ? Math.min(table.nextTimeoutMs(), nextExpiryMs) : hold.nextDeadlineMs();
+        long own =
+                decides() ? Math.min(table.nextTimeoutMs(), Math.min(nextExpiryMs, sealDueMs)) : hold.nextDeadlineMs();
         return Math.min(own, Math.min(waiting.nextDeadlineMs(), markers.nextDeadlineMs()));
     }
 

@@ -10,4 +10,9 @@ public interface Leaders {
 
     /** Returns null if the partition does not exist. */
     Leader of(PartitionId partition);
+
+    /** True if the partition is sealed or copied, so that its leader takes no records from producers (M27). */
+    default boolean refusesRecords(PartitionId partition) {
+        return false;
+    }
 }

@@ -192,4 +192,40 @@ class CoordinatorTimeTest {
         coordinator.pass(1);
         assertThat(coordinator.log).hasSize(10_001 + 10_001);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {OLD, NEW})
+    void m27_sealedPartitionJoinsNoTransaction(boolean newClient) {
+        coordinator.call(add(newClient, epoch(5), A));
+        coordinator.seal(B);
+        assertThat(coordinator.call(add(newClient, epoch(5), B)).error()).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
+        coordinator.pass(1_000);
+        assertThat(coordinator.state()).isEqualTo(ONGOING);
+        assertThat(coordinator.transaction().partitions()).containsExactly(A);
+    }
+
+    @Test
+    void m27_transactionIsAbortedOneSecondAfterASealThatStays() {
+        coordinator.call(register(epoch(5), A));
+        coordinator.seal(A);
+        coordinator.pass(500);
+        coordinator.seal();
+        coordinator.seal(A);
+        coordinator.pass(999);
+        coordinator.seal(A, B);
+        assertThat(coordinator.state()).isEqualTo(ONGOING);
+        coordinator.pass(1);
+        coordinator.settle();
+        assertThat(coordinator.state()).isEqualTo(COMPLETE_ABORT);
+        assertThat(coordinator.said).singleElement().asString().contains(ID, "sealed");
+    }
+
+    @Test
+    void m27_sealedPartitionThatAnInquiryAddsEndsTheTransactionToo() {
+        coordinator.call(register(epoch(5), A));
+        coordinator.seal(B);
+        coordinator.call(new Request.Inquire(epoch(5), B));
+        coordinator.pass(1_000);
+        assertThat(coordinator.state()).isEqualTo(PREPARE_ABORT);
+    }
 }

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Runs the successive coordinators of one partition by hand: a test decides when records replicate and time passes. */
 final class DrivenCoordinator {
@@ -85,6 +86,22 @@ final class DrivenCoordinator {
     void leader(TransactionPartition partition, int broker, int leaderEpoch) {
         leaders.put(partition.id(), new Leaders.Leader(broker, leaderEpoch));
         writable(writable);
+    }
+
+    /** Seals exactly these partitions, until the next change of the metadata. */
+    void seal(TransactionPartition... sealed) {
+        Leaders image = new Leaders() {
+            @Override
+            public Leader of(PartitionId id) {
+                return leaders.get(id);
+            }
+
+            @Override
+            public boolean refusesRecords(PartitionId id) {
+                return Stream.of(sealed).anyMatch(one -> one.id().equals(id));
+            }
+        };
+        turn(new CoordinatorEvent.MetadataChanged(image, writable));
     }
 
     void delete(TransactionPartition partition) {

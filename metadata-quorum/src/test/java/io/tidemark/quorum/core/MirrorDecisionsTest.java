@@ -1,0 +1,479 @@
+package io.tidemark.quorum.core;
+
+import static io.tidemark.model.metadata.ErrorCode.INVALID_REQUEST;
+import static io.tidemark.model.metadata.ErrorCode.INVALID_UPDATE_VERSION;
+import static io.tidemark.model.metadata.ErrorCode.NONE;
+import static io.tidemark.model.metadata.ErrorCode.POLICY_VIOLATION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.TopicId;
+import io.tidemark.model.WallTime;
+import io.tidemark.model.codec.SnapshotCodec;
+import io.tidemark.model.metadata.Acl;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.CopyState;
+import io.tidemark.model.metadata.CopyState.Mode;
+import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.LeaderHistory;
+import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.Mirror.Phase;
+import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.MirrorOrder.Kind;
+import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
+import io.tidemark.model.metadata.MirrorView;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
+import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.TopicState;
+import io.tidemark.quorum.files.KeyframeFile;
+import io.tidemark.quorum.ratis.NewQuorum;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The controller keeps copies in line with a source, switches them, and refuses orders that come late. */
+@Tag("core")
+class MirrorDecisionsTest {
+    private static final String OLD = "old";
+    private static final String SOURCE_ID = new TopicId(1, 1).toString();
+
+    private TestCluster c = TestCluster.baseline(3, 2, false);
+
+    private static Mirror.Settings settings(String source, String... patterns) {
+        return new Mirror.Settings(source, List.of(patterns), 0, 3, Map.of("min.insync.replicas", "2"), true);
+    }
+
+    private static SourceTopic source(String name, int partitions, int epoch) {
+        return new SourceTopic(name, SOURCE_ID, partitions, epoch, Map.of());
+    }
+
+    private static SourceTopic configured(Map<String, String> configs) {
+        return new SourceTopic("a", SOURCE_ID, 2, 7, configs);
+    }
+
+    /** Returns the error of the command, or of its first row. */
+    private ErrorCode run(QuorumCommand command) {
+        QuorumReply reply = c.run(command);
+        if (reply instanceof QuorumReply.Rows rows) {
+            return rows.rows().get(0).error();
+        }
+        return reply instanceof QuorumReply.Topics topics
+                ? topics.results().get(0).error()
+                : new QuorumReply.Answer(0, reply).error();
+    }
+
+    private ErrorCode give(MirrorOrder order) {
+        return run(new QuorumCommand.OrderMirror(order, "me"));
+    }
+
+    private Mirror mirror() {
+        return c.image.mirrors().named(OLD);
+    }
+
+    private long version() {
+        return mirror() == null ? Mirror.NO_VERSION : mirror().version();
+    }
+
+    private TopicState a() {
+        return c.image.topic("a");
+    }
+
+    private ErrorCode start(String... patterns) {
+        return give(new MirrorOrder.Start(OLD, version(), settings("east", patterns)));
+    }
+
+    private ErrorCode follow(SourceTopic... topics) {
+        return give(new MirrorOrder.Follow(OLD, version(), List.of(topics)));
+    }
+
+    private ErrorCode step(Kind kind) {
+        return give(new MirrorOrder.Step(OLD, version(), kind));
+    }
+
+    private ErrorCode drop(String topic) {
+        return give(new MirrorOrder.Drop(OLD, version(), List.of(topic)));
+    }
+
+    private ErrorCode anew(String... topics) {
+        return give(new MirrorOrder.Rewind(OLD, version(), List.of(), List.of(topics)));
+    }
+
+    private ErrorCode cut(int partition) {
+        return give(new MirrorOrder.Rewind(
+                OLD, version(), List.of(new MirrorOrder.CutBack("a", partition, 40)), List.of()));
+    }
+
+    private ErrorCode seal(String topic, String by, long version, boolean sealed) {
+        return give(new MirrorOrder.Seal(by, version, List.of(c.topicId(topic).toString()), sealed));
+    }
+
+    private ErrorCode rejoin(String topic, Integer... firstOwnEpochs) {
+        MirrorOrder.Successor successor =
+                new MirrorOrder.Successor(c.topicId(topic).toString(), SOURCE_ID, 5_000, List.of(firstOwnEpochs));
+        return give(new MirrorOrder.Rejoin(OLD, version(), settings("east", "*"), List.of(successor), 0));
+    }
+
+    private ErrorCode set(String key, String value) {
+        List<ConfigEdit> edits = List.of(new ConfigEdit(ConfigEdit.Kind.SET, key, value));
+        return run(new QuorumCommand.AlterConfigs(
+                List.of(new QuorumCommand.ConfigChange(ConfigResource.topic("a"), false, edits)), false, ""));
+    }
+
+    private ErrorCode delete(String topic) {
+        return run(new QuorumCommand.DeleteTopics(List.of(new QuorumCommand.TopicRef(topic, TopicId.ZERO)), ""));
+    }
+
+    private ErrorCode grow(String topic) {
+        return run(
+                new QuorumCommand.CreatePartitions(List.of(new QuorumCommand.Growth(topic, 5, List.of())), false, ""));
+    }
+
+    /** Begins a switch, and returns the order that completes it. */
+    private MirrorOrder switching() {
+        give(new MirrorOrder.BeginSwitch(OLD, version(), "a fence"));
+        return new MirrorOrder.Complete(
+                OLD,
+                version(),
+                List.of(new MirrorOrder.Fork(
+                        "a",
+                        a().epochSum(),
+                        Collections.nCopies(a().partitions().size(), 50L))));
+    }
+
+    @BeforeEach
+    void copyOneTopic() {
+        assertThat(List.of(start("*"), follow(source("a", 2, 7)))).containsOnly(NONE);
+    }
+
+    @AfterEach
+    void snapshotHoldsTheSameState() {
+        ClusterImage read = SnapshotCodec.decode(SnapshotCodec.encode(c.image));
+        assertThat(read.digest()).isEqualTo(c.image.digest());
+        assertThat(MirrorView.of(read, topic -> true)).isEqualTo(MirrorView.of(c.image, topic -> true));
+    }
+
+    @Test
+    void m5_m11_copyGrowsAndKeepsItsLeadInEpochs() {
+        follow(source("a", 2, 507));
+        assertThat(c.lastRecords).isEmpty();
+        follow(source("a", 3, 508));
+        assertThat(a().partitions()).hasSize(3).allSatisfy(state -> {
+            assertThat(state.leaderEpoch()).isEqualTo(1_508);
+            assertThat(state.copy()).isEqualTo(CopyState.MIRRORED);
+            assertThat(state.minIsr()).isEqualTo(2);
+        });
+    }
+
+    /** MirrorMaker 2 passed records in a circle (kafka 10652), and appended a re-created topic to its old copy (kafka 23091). */
+    @Test
+    void m5_m19_onlyTheTiedSourceTopicIsFollowed() {
+        assertThat(follow(source("t", 9, 0), source("b", 1, 0))).isEqualTo(ErrorCode.TOPIC_ALREADY_EXISTS);
+        assertThat(c.image.topic("t").copied()).isFalse();
+        assertThat(c.image.topic("b").copied()).isTrue();
+        assertThat(follow(new SourceTopic("a", new TopicId(2, 2).toString(), 9, 0, Map.of())))
+                .isEqualTo(ErrorCode.INCONSISTENT_TOPIC_ID);
+        assertThat(a().partitions()).hasSize(2);
+    }
+
+    @Test
+    void largeSourceTakesSeveralEntries() {
+        SourceTopic[] sources = {source("b", 6_000, 0), source("c", 1, 0)};
+        assertThat(List.of(follow(sources), follow(sources))).containsExactly(ErrorCode.UNFINISHED, NONE);
+        assertThat(c.image.topic("b").partitions().size()).isEqualTo(6_000);
+        assertThat(c.image.topic("c").copied()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a,a,true",
+        "a,ab,false",
+        "a.b,a_b,false",
+        "a*,a,true",
+        "*b,ab,true",
+        "a*a,a,false",
+        "a*b*c,abbc,true",
+        "a*b*b,ab,false",
+        "*,__consumer_offsets,false",
+        "*,_schemas,true"
+    })
+    void starStandsForAnyText(String pattern, String topic, boolean matches) {
+        start(pattern);
+        assertThat(c.image.mirrors().reserves(topic)).isEqualTo(matches);
+    }
+
+    @Test
+    void invalidOrdersChangeNothing() {
+        ClusterImage before = c.image;
+        assertThat(List.of(
+                        start(),
+                        start("a|b"),
+                        give(new MirrorOrder.Start("../x", 0, settings("east", "*"))),
+                        give(new MirrorOrder.Start("self", 0, settings(TestCluster.CLUSTER_ID, "*"))),
+                        give(new MirrorOrder.Start(OLD, version(), settings("north", "*"))),
+                        give(new MirrorOrder.Step("unknown", 0, Kind.FORCE)),
+                        follow(source("b", 1, 0), source("b", 1, 0)),
+                        follow(source("b", 0, 0)),
+                        follow(source("~b", 1, 0)),
+                        follow(source("a", 2, Integer.MAX_VALUE)),
+                        follow(new SourceTopic("b", "no id", 1, 0, Map.of())),
+                        follow(configured(Map.of("retention.ms", "long"))),
+                        anew("a", "a"),
+                        anew("a", "t"),
+                        cut(2),
+                        step(Kind.FINISH),
+                        step(Kind.UNDO),
+                        seal("a", "west", 1, true)))
+                .doesNotContain(NONE);
+        assertThat(c.image.hasValuesOf(before)).isTrue();
+    }
+
+    @Test
+    void m6_m15_clientsChangeOnlyLocalSettings() {
+        follow(configured(Map.of("retention.ms", "5", "segment.ms", "6")));
+        assertThat(List.of(set("retention.ms", "1"), delete("a"), grow("a"))).containsOnly(POLICY_VIOLATION);
+        assertThat(set("min.insync.replicas", "3")).isEqualTo(NONE);
+        follow(configured(Map.of("retention.ms", "7", "min.insync.replicas", "1")));
+        assertThat(c.image.configs(ConfigResource.topic("a")))
+                .isEqualTo(Map.of("retention.ms", "7", "min.insync.replicas", "3"));
+    }
+
+    @Test
+    void m17_sourceProtectsACopyAndOnlyAUserLiftsThat() {
+        SourceTopic guarded = configured(Map.of(
+                Protection.KEY, "true", "retention.ms", "9", "retention.bytes", "-1", "cleanup.policy", "delete"));
+        follow(guarded);
+        assertThat(follow(configured(Map.of("retention.ms", "1")))).isEqualTo(NONE);
+        assertThat(c.image.topicConfig("a", "retention.ms")).isEqualTo("9");
+        assertThat(List.of(drop("a"), anew("a"), cut(0))).containsOnly(POLICY_VIOLATION);
+        assertThat(List.of(set(Protection.KEY, "false"), follow(guarded), drop("a")))
+                .containsOnly(NONE);
+    }
+
+    @Test
+    void m6_mirrorDeletesOnlyItsOwnAcls() {
+        List<Acl> acls = Stream.of("local", "copied")
+                .map(name -> new Acl((byte) 2, name, Acl.LITERAL, "User:x", "*", (byte) 3, (byte) 3))
+                .toList();
+        run(new QuorumCommand.CreateAcls(List.of(new MetadataRecord.AclCreated(new UUID(1, 1), acls.get(0))), ""));
+        give(new MirrorOrder.Acls(OLD, version(), acls, List.of()));
+        assertThat(mirror().aclsIn(c.image.access())).containsExactly(acls.get(1));
+        give(new MirrorOrder.Acls(OLD, version(), List.of(), acls));
+        assertThat(c.image.access().acls().values()).containsExactly(acls.get(0));
+    }
+
+    @Test
+    void m20_timeOfCatchingUpNeitherFallsNorRunsAhead() {
+        c.wall = new WallTime(70);
+        give(new MirrorOrder.CaughtUp(OLD, version(), List.of("a"), 99));
+        give(new MirrorOrder.CaughtUp(OLD, version(), List.of("a"), 10));
+        assertThat(c.image.mirrors().topic(a().id()).caughtUpMs()).isEqualTo(70);
+    }
+
+    @Test
+    void m2_m26_switchThatWasGivenUpCannotCompleteAndItsFenceIsNotCopied() {
+        MirrorOrder late = switching();
+        step(Kind.GIVE_UP);
+        assertThat(give(late)).isEqualTo(INVALID_UPDATE_VERSION);
+        MirrorOrder fenced =
+                new MirrorOrder.Follow(OLD, version(), List.of(configured(Map.of("max.message.bytes", "78"))));
+        give(fenced);
+        step(Kind.FENCE_LIFTED);
+        give(fenced);
+        assertThat(c.image.topicConfig("a", "max.message.bytes")).isNull();
+        assertThat(mirror().copiesSettings()).isTrue();
+    }
+
+    @Test
+    void m26_switchNeedsAllTopicsWithTheLeadersThatWereChecked() {
+        MirrorOrder complete = switching();
+        c.fence(a().partition(0).leader());
+        assertThat(give(complete)).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+        assertThat(give(new MirrorOrder.Complete(OLD, version(), List.of()))).isEqualTo(INVALID_REQUEST);
+        assertThat(give(switching())).isEqualTo(NONE);
+        assertThat(a().partitions()).allMatch(state -> state.copy().firstOwnEpoch() == state.leaderEpoch());
+        assertThat(c.image.mirrors().topic(a().id()).forks()).containsExactly(50L, 50L);
+    }
+
+    @Test
+    void m2_laterMirrorOfTheSameNameRefusesOldOrders() {
+        MirrorOrder force = new MirrorOrder.Step(OLD, version(), Kind.FORCE);
+        assertThat(List.of(give(force), step(Kind.FINISH), start("*"))).containsOnly(NONE);
+        assertThat(give(force)).isEqualTo(INVALID_UPDATE_VERSION);
+        assertThat(c.image.mirrors().of(a().id())).isNull();
+    }
+
+    @Test
+    void m35_undoSealsAndThenCopiesOrGivesUp() {
+        give(switching());
+        CopyState own = a().partition(0).copy();
+        step(Kind.BEGIN_UNDO);
+        assertThat(a().mode()).isEqualTo(Mode.SEALED);
+        step(Kind.GIVE_UP);
+        assertThat(a().partition(0).copy()).isEqualTo(own);
+        step(Kind.BEGIN_UNDO);
+        step(Kind.UNDO);
+        assertThat(a().partition(0).copy()).isEqualTo(CopyState.MIRRORED);
+        assertThat(a().partition(0).history()).isEqualTo(LeaderHistory.NONE);
+        assertThat(mirror().copiesSettings()).isFalse();
+    }
+
+    @Test
+    void m18_rewindLeavesNoOtherReplicaEligibleUntilTheLeaderHasCut() {
+        PartitionState before = a().partition(0);
+        cut(0);
+        PartitionState state = a().partition(0);
+        assertThat(state.isr()).containsExactly(before.leader());
+        assertThat(state.elr()).isEmpty();
+        assertThat(state.recovering()).isTrue();
+        assertThat(state.copy()).isEqualTo(CopyState.MIRRORED.rewound(before.leaderEpoch() + 1, 40));
+        follow(source("a", 2, 900));
+        assertThat(a().partition(0).copy()).isEqualTo(state.copy());
+        snapshotHoldsTheSameState();
+        MetadataRecord recovered = new PartitionChange(a().partition(0), broker -> true)
+                .recovering(false)
+                .build()
+                .orElseThrow();
+        c.fold(new MetadataEntry(c.image.tip(), 0, c.lastCause, List.of(recovered), new QuorumReply.Done()));
+        assertThat(a().partition(0).copy().cutAt()).isEqualTo(CopyState.NO_CUT);
+    }
+
+    @Test
+    void m18_topicsThatAreCopiedAnewKeepTheirRecordsUnderFreeNames() {
+        String stem = "x".repeat(248);
+        TopicId first = a().id();
+        anew("a");
+        follow(source("a", 1, 0), source(stem + 1, 1, 0), source(stem + 2, 1, 0));
+        anew("a", stem + 1, stem + 2);
+        assertThat(c.topicId("a.before-rewind")).isEqualTo(first);
+        assertThat(c.image.topics().values())
+                .hasSize(5)
+                .allMatch(topic -> topic.mode() == Mode.WRITABLE && TopicNameRules.problem(topic.name()) == null);
+        assertThat(c.image.mirrors().topicsOf(OLD)).isEmpty();
+    }
+
+    @Test
+    void droppedCopyCanBeRestoredAndIsNotCopiedAgain() {
+        set(Deletion.RETENTION, "1000");
+        TopicId id = a().id();
+        assertThat(List.of(drop("a"), drop("t"), start("*"))).containsOnly(NONE);
+        assertThat(c.image.anyTopic(id).deleted()).isTrue();
+        assertThat(c.image.topic("t")).isNotNull();
+        assertThat(follow(source("a", 1, 0))).isEqualTo(INVALID_REQUEST);
+        assertThat(List.of(start("*", "a"), follow(source("a", 1, 0)))).containsOnly(NONE);
+    }
+
+    @Test
+    void m21_switchedTopicRefusesOnlyTheProducerIdsThatThisClusterHasCounted() {
+        step(Kind.FORCE);
+        assertThat(a().partition(0).copy().refusesProducer(0)).isFalse();
+        c = new TestCluster();
+        c.run(new QuorumCommand.Bootstrap(MetadataLevel.MIRRORS - 1, Map.of()));
+        List.of(1, 2, 3).forEach(c::start);
+        c.run(new QuorumCommand.AllocateProducerIds(1, c.epoch(1)));
+        assertThat(start("*")).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        c.fold(new MetadataEntry(
+                c.image.tip(),
+                0,
+                c.lastCause,
+                List.of(new MetadataRecord.LevelFinalized(MetadataLevel.MIRRORS)),
+                new QuorumReply.Done()));
+        c.run(new QuorumCommand.AllocateProducerIds(1, c.epoch(1)));
+        copyOneTopic();
+        step(Kind.FORCE);
+        assertThat(a().partition(0).copy().refusesProducer(999)).isTrue();
+        assertThat(a().partition(0).copy().refusesProducer(1_000)).isFalse();
+    }
+
+    @Test
+    void m2_recoveredControllersHaltUntilANewStart(@TempDir Path folder) throws IOException {
+        long index = c.image.index();
+        byte[] bytes = SnapshotCodec.encode(c.image);
+        Path file = Files.write(folder.resolve(KeyframeFile.nameOf(1, index)), bytes);
+        Files.writeString(KeyframeFile.digestOf(file), KeyframeFile.md5(bytes) + " *" + file.getFileName() + "\n");
+        NewQuorum.Beginning from = NewQuorum.Beginning.read(file, "id");
+        c.image = SnapshotCodec.decode(from.bytes());
+        assertThat(List.of(from.recovery().index() + 1, from.index(), c.image.index()))
+                .containsOnly(index + 1);
+        assertThat(mirror().phase()).isEqualTo(Phase.HALTED);
+        assertThat(follow(source("a", 3, 0))).isEqualTo(INVALID_REQUEST);
+        assertThat(List.of(start("*"), follow(source("a", 3, 0)))).containsOnly(NONE);
+    }
+
+    @Test
+    void m27_lateOrForeignOrdersNeitherLiftNorSetASeal() {
+        seal("t", "west", 1, true);
+        assertThat(List.of(seal("t", "west", 3, true), seal("t", "west", 3, true)))
+                .containsOnly(NONE);
+        assertThat(seal("t", "west", 2, false)).isEqualTo(INVALID_UPDATE_VERSION);
+        seal("t", "north", 9, false);
+        assertThat(List.of(seal("t", "north", 10, true), delete("t"), grow("t")))
+                .containsOnly(POLICY_VIOLATION);
+        seal("t", "west", 4, false);
+        assertThat(seal("t", "west", 3, true)).isEqualTo(INVALID_UPDATE_VERSION);
+        assertThat(c.state().copy()).isEqualTo(CopyState.NONE);
+        assertThat(c.state().leaderEpoch()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2,t,COPIED,6000", "1,t.before-rewind,WRITABLE,4"})
+    void m31_oldSourceBecomesACopyUnlessTheEpochsOverlap(int firstOwn, String name, Mode mode, int epoch) {
+        step(Kind.FORCE);
+        assertThat(rejoin("t", firstOwn)).isEqualTo(INVALID_REQUEST);
+        seal("t", "east", 1, true);
+        assertThat(rejoin("t", firstOwn)).isEqualTo(NONE);
+        assertThat(c.image.topic(name).mode()).isEqualTo(mode);
+        assertThat(c.image.topic(name).partition(0).leaderEpoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void anySequenceOfOrdersKeepsModesAndPhasesInStep() {
+        Random random = new Random(1);
+        List<Runnable> orders = new ArrayList<>(List.of(
+                () -> start("*", "p" + random.nextInt(2)),
+                () -> give(switching()),
+                this::switching,
+                () -> drop("a"),
+                () -> anew("a"),
+                () -> cut(0),
+                () -> delete("a"),
+                () -> grow("a"),
+                () -> set("retention.ms", "" + random.nextInt(9)),
+                () -> seal("a", "east", c.image.index(), random.nextBoolean()),
+                () -> rejoin("a", 9_000, 9_000),
+                () -> c.fold(MirrorDecisions.halt(c.image))));
+        Stream.of(Kind.values()).forEach(kind -> orders.add(() -> step(kind)));
+        for (int i = 0; i < 3_000; i++) {
+            if (a() == null && (follow(source("a", 2, 7)) != NONE || a() == null)) {
+                c.createTopic("a", List.of(List.of(1)), Map.of());
+            }
+            orders.get(random.nextInt(orders.size())).run();
+            for (TopicState topic : c.image.topics().values()) {
+                Mirror owner = c.image.mirrors().of(topic.id());
+                assertThat(topic.copied())
+                        .isEqualTo(owner != null && !owner.phase().switched());
+                assertThat(topic.partitions()).allMatch(state -> state.copy().mode() == topic.mode());
+            }
+        }
+    }
+}
