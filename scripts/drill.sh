@@ -98,6 +98,8 @@ files=()
 case $command in
   list | all)
     for file in "$DRILLS"/*.yaml; do
+      # A drill with a source starts both clusters as its file says.
+      [[ $target == tidemark && -z $cluster_id$secure ]] || ! grep -q '^source:' "$file" || continue
       # The drills of certificates and ACLs need a cluster of Tidemark that they have secured themselves.
       [[ $file == "$DRILLS"/secure-* && ($target != tidemark || -n $cluster_id) ]] || files+=("$file")
     done

@@ -3,6 +3,7 @@ package io.tidemark.drill;
 import io.tidemark.node.ClientSettings;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -29,6 +30,9 @@ public final class SteadyWriter {
     private final long count;
     private volatile boolean stopping;
     private volatile long sent;
+
+    /** The thread holds this permit while it sends a record, and {@link #pause} takes it away. */
+    private final Semaphore permit = new Semaphore(1, true);
 
     /** @param perSecond records a second, 1 or more */
     SteadyWriter(String bootstrap, TopicPartition partition, AckLedger ledger, int perSecond) {
@@ -116,6 +120,16 @@ public final class SteadyWriter {
         return sent;
     }
 
+    /** Waits for the answers to all records, and sends no more until {@link #resume}. */
+    public void pause() {
+        permit.acquireUninterruptibly();
+        producer.flush();
+    }
+
+    public void resume() {
+        permit.release();
+    }
+
     /** Stops sending without waiting; {@link #finish} must still be called. */
     public void stop() {
         stopping = true;
@@ -147,6 +161,10 @@ public final class SteadyWriter {
         while (!stopping && number < count) {
             // After a pause, the writer makes up for at most one second of missed records, to avoid a burst.
             due = Math.max(due + intervalNanos, System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
+            if (!permit.tryAcquire()) {
+                LockSupport.parkNanos(due - System.nanoTime());
+                continue;
+            }
             try {
                 send(first + number);
             } catch (KafkaException e) {
@@ -156,6 +174,8 @@ public final class SteadyWriter {
                 if (!stopping) {
                     throw e;
                 }
+            } finally {
+                permit.release();
             }
             number++;
             sent = number;

@@ -25,6 +25,11 @@ public final class Findings {
         counts.merge(measure, more, Long::sum);
     }
 
+    /** Keeps the largest of a measure's values. */
+    void longest(Measure measure, long value) {
+        counts.merge(measure, value, Math::max);
+    }
+
     void example(Measure measure, String words) {
         List<String> known = examples.computeIfAbsent(measure, key -> new ArrayList<>());
         if (known.size() < EXAMPLES) {

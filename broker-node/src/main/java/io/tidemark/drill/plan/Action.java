@@ -60,6 +60,13 @@ public enum Action {
     BACK_UP("back-up", Nodes.NONE, "starts repeated backups unless they run, and waits for the next whole one"),
     KILL_BACKUP("kill-backup", Nodes.NONE, "kill -9 of the tool that takes the backups, then an immediate start"),
     REPLACE_BALLAST("replace-ballast", Nodes.NONE, "restores the ballast from the last backup, in place of itself"),
+    START_MIRROR("start-mirror", Nodes.NONE, "mirrors the source, and waits until the copy has caught up"),
+    VERIFY_MIRROR("verify-mirror", Nodes.NONE, "compares both clusters"),
+    CUT_LINK("cut-link", Nodes.NONE, "the source becomes silent for the mirror, but not for the clients", "for?"),
+    SWITCH("switch", Nodes.NONE, "a planned switch; the clients' addresses follow", "producers?", "kill-at?"),
+    KILL_SOURCE("kill-source", Nodes.NONE, "kill -9 of all nodes of the source"),
+    FORCE_SWITCH("force-switch", Nodes.NONE, "a switch without the source; the clients' addresses follow"),
+    REJOIN("rejoin", Nodes.NONE, "starts the killed source, and makes it a mirror of the other cluster"),
     HOLD_TRANSACTION("hold-transaction", Nodes.NONE, "a processor leaves its next transaction open", "processor"),
     COMMIT_TRANSACTION("commit-transaction", Nodes.NONE, "it commits the held transaction, and waits", "processor"),
     ABORT_TRANSACTION("abort-transaction", Nodes.NONE, "it aborts the held transaction, and waits", "processor"),
@@ -182,6 +189,14 @@ public enum Action {
     /** True if the action runs {@code tidemark backup}. It is no fault, and so explains no change of an ISR. */
     public boolean isForBackup() {
         return this == BACK_UP || this == KILL_BACKUP || this == REPLACE_BALLAST;
+    }
+
+    /** True if the action needs a source. It explains no change of an ISR. */
+    public boolean isForMirror() {
+        return switch (this) {
+            case START_MIRROR, VERIFY_MIRROR, CUT_LINK, SWITCH, KILL_SOURCE, FORCE_SWITCH, REJOIN -> true;
+            default -> false;
+        };
     }
 
     public boolean isForTable() {

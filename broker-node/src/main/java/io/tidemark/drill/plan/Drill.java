@@ -3,6 +3,7 @@ package io.tidemark.drill.plan;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -18,6 +19,7 @@ public record Drill(
         String name,
         String promise,
         ClusterPlan cluster,
+        Optional<SourcePlan> source,
         WorkloadPlan workload,
         Keeps keeps,
         List<Step> steps,
@@ -33,7 +35,7 @@ public record Drill(
         Map<Measure, Bound> expected = new EnumMap<>(Measure.class);
         for (Measure measure : Measure.values()) {
             if (workload.lacksFor(measure) != null
-                    || (measure.isOfDisks() || measure.isOfBackups())
+                    || (measure.isOfDisks() || measure.isOfBackups() || measure.isOfMirrors())
                             && !bounds.ofAll().containsKey(measure)) {
                 continue;
             }

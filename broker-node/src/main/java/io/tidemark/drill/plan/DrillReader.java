@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,13 +37,23 @@ public final class DrillReader {
     public static Drill read(String file, String text, Layout running, String prefix) {
         YamlNode root = YamlNode.parse(file, text);
         Map<String, YamlNode> fields = root.fields(Set.of(
-                "name", "promise", "cluster", "workload", "keeps", "steps", "length", "expect", "expect-on-kafka"));
+                "name",
+                "promise",
+                "cluster",
+                "source",
+                "workload",
+                "keeps",
+                "steps",
+                "length",
+                "expect",
+                "expect-on-kafka"));
         ClusterPlan cluster = cluster(required(root, fields, "cluster"), running, prefix);
         WorkloadPlan workload = workload(required(root, fields, "workload"), cluster);
         Drill drill = new Drill(
                 name(required(root, fields, "name")),
                 required(root, fields, "promise").text(),
                 cluster,
+                Optional.ofNullable(fields.get("source")).map(SourcePlan::read),
                 workload,
                 fields.containsKey("keeps") ? keeps(fields.get("keeps")) : Keeps.EVERYTHING,
                 new StepReader(cluster, workload).read(required(root, fields, "steps")),
@@ -55,6 +66,9 @@ public final class DrillReader {
         if (drill.slowDisks().stream().anyMatch(cluster.directories()::containsKey)) {
             throw required(root, fields, "cluster").wrong("slow-disk is for brokers with one directory");
         }
+        SourcePlan.problem(drill).ifPresent(problem -> {
+            throw fields.get("steps").wrong(problem);
+        });
         return drill;
     }
 
@@ -198,12 +212,14 @@ public final class DrillReader {
         List<ConsumerPlan> consumers = new ArrayList<>();
         if (fields.containsKey("consumers")) {
             for (YamlNode item : fields.get("consumers").items()) {
-                Map<String, YamlNode> consumer = item.fields(Set.of("name", "members"));
+                Map<String, YamlNode> consumer = item.fields(Set.of("name", "members", "new-protocol"));
                 consumers.add(new ConsumerPlan(
                         name(required(item, consumer, "name")),
                         consumer.containsKey("members")
                                 ? (int) consumer.get("members").number(0, 10)
-                                : 0));
+                                : 0,
+                        consumer.containsKey("new-protocol")
+                                && consumer.get("new-protocol").flag()));
             }
         }
         unique(node, producers.stream().map(ProducerPlan::name).toList());

@@ -42,7 +42,12 @@ public enum Measure {
     MOVE_PAUSE_MS("move-pause-ms", Bound.ANY, "longest pause of a partition for a move between disks"),
     DISK_GAP("disk-gap", Bound.ANY, "percentage points between a broker's fullest and emptiest disk in the end"),
     CUT_HOLD_MS("cut-hold-ms", Bound.ANY, "longest time for which the cut of a backup has held commits"),
-    RESTORED("restored", Bound.ANY, "records that a new cluster has got from the last backup");
+    RESTORED("restored", Bound.ANY, "records that a new cluster has got from the last backup"),
+    SWITCH_MS("switch-ms", Bound.ANY, "longest time for which an undisturbed switch has refused writes"),
+    COPY_PAUSE_MS("copy-pause-ms", Bound.ANY, "longest time for which a copy stood still while its link was whole"),
+    RESETS("resets", Bound.ANY, "times that a consumer or group began a partition anew"),
+    SET_ASIDE("set-aside", Bound.ANY, "records that the source has set aside when it rejoined"),
+    UNSAVED("unsaved", Bound.ANY, "lost records that were not set aside, and records set aside that were not lost");
 
     private final String key;
     private final Bound usual;
@@ -80,7 +85,7 @@ public enum Measure {
                     P99_BEFORE_US,
                     P99_US,
                     P99_LATE_US -> false;
-            default -> !isOfFurtherClients() && !isOfDisks() && !isOfBackups();
+            default -> !isOfFurtherClients() && !isOfDisks() && !isOfBackups() && !isOfMirrors();
         };
     }
 
@@ -97,6 +102,11 @@ public enum Measure {
     /** True if the measure needs the step back-up, and is reported only if the file expects it. */
     boolean isOfBackups() {
         return this == CUT_HOLD_MS || this == RESTORED;
+    }
+
+    /** True if the measure needs a source, and is reported only if the file expects it. */
+    boolean isOfMirrors() {
+        return this == SWITCH_MS || this == COPY_PAUSE_MS || this == RESETS || this == SET_ASIDE || this == UNSAVED;
     }
 
     /** True if only drills with tables take this measure. */

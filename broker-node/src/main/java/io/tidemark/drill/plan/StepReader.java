@@ -293,6 +293,12 @@ final class StepReader {
             case "partitions" -> {
                 return Long.toString(value.number(1, 10_000));
             }
+            case "producers" -> {
+                return oneOf(value, "paused", "running");
+            }
+            case "kill-at" -> {
+                return Long.toString(value.number(1, 6));
+            }
             case "mb" -> {
                 return Long.toString(value.number(1, 100_000));
             }

@@ -53,8 +53,9 @@ public record WorkloadPlan(
     /**
      * @param members size of the consumer group that shares the partitions; 0 for a single consumer to which all are
      *     assigned
+     * @param newProtocol true if the group has {@code group.protocol=consumer}
      */
-    public record ConsumerPlan(String name, int members) {}
+    public record ConsumerPlan(String name, int members, boolean newProtocol) {}
 
     /**
      * A client that reads one topic and writes a result for each record to other topics, in transactions that also

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /** Creates the cluster that a drill needs in a directory of its own, or uses a running cluster that the user named. */
@@ -25,13 +26,26 @@ final class ClusterMaker {
     private final Path scripts;
     private final List<String> kafkaOptions;
 
+    /** Gives the end of a broker's line in the inventory, from its id and its port. */
+    private final BiFunction<Integer, Integer, String> brokerSettings;
+
     /**
      * @param scripts directory of the operators' scripts
      * @param kafkaOptions additional options of the script that runs a real Kafka
      */
     ClusterMaker(Path scripts, List<String> kafkaOptions) {
+        this(scripts, kafkaOptions, (broker, port) -> "");
+    }
+
+    private ClusterMaker(Path scripts, List<String> kafkaOptions, BiFunction<Integer, Integer, String> brokerSettings) {
+        this.brokerSettings = brokerSettings;
         this.scripts = scripts;
         this.kafkaOptions = List.copyOf(kafkaOptions);
+    }
+
+    /** Returns a maker whose brokers have further settings, each with a blank before it. */
+    ClusterMaker with(BiFunction<Integer, Integer, String> settings) {
+        return new ClusterMaker(scripts, kafkaOptions, settings);
     }
 
     /**
@@ -65,10 +79,10 @@ final class ClusterMaker {
     }
 
     /**
-     * Starts an empty cluster beside the stopped one of a drill. If that was secured, this one has certificates and an
+     * Starts an empty cluster beside that of a drill, with the same nodes. A secured one has certificates and an
      * administrator of its own, and no other user.
      */
-    DrillCluster makeSuccessor(Drill drill, boolean secure, Path work) {
+    DrillCluster makeSecond(Drill drill, boolean secure, Path work) {
         DrillCluster cluster = tidemark(drill, work, Surroundings.NONE);
         if (secure) {
             cluster.query("secure");
@@ -113,7 +127,7 @@ final class ClusterMaker {
                 false, true, script, words("metadata-log.sh", inventory, data), data, plan.layout(), surroundings);
     }
 
-    static String inventory(ClusterPlan plan, Surroundings surroundings) {
+    String inventory(ClusterPlan plan, Surroundings surroundings) {
         int port = FreePorts.block();
         StringBuilder lines = new StringBuilder();
         for (int node : plan.layout().nodes()) {
@@ -131,6 +145,7 @@ final class ClusterMaker {
                     .append(' ')
                     .append(directories(role + "-" + node, plan.directories().getOrDefault(node, 1)))
                     .append(controller || rack.isEmpty() ? "" : " broker.rack=" + rack)
+                    .append(controller ? "" : brokerSettings.apply(node, own))
                     .append('\n');
         }
         settings(plan)

@@ -145,14 +145,24 @@ public final class DrillMain implements Callable<Integer> {
             Files.deleteIfExists(report.resolve(name + kind));
         }
         Breakdowns breakdowns = Breakdowns.watch();
-        if (cluster == null) {
+        Sites sites = null;
+        if (drill.source().isPresent()) {
+            if (cluster != null || kafka || secure) {
+                throw new DrillException(
+                        "a drill with a source starts both clusters as its file says: leave out --cluster-id, --target and --secure");
+            }
+            journal.tell("starting the source, and the nodes "
+                    + drill.cluster().layout().nodes());
+            sites = Sites.start(drill, maker, work);
+            cluster = sites.copy().cluster();
+        } else if (cluster == null) {
             boolean secured = secure || drill.needsSecurity();
             journal.tell("starting the nodes " + drill.cluster().layout().nodes() + (secured ? ", secured" : ""));
             cluster = maker.make(drill, kafka, secured, work);
         }
         DrillRun.checkFits(drill, cluster);
         StopGuard guard = cluster.isOwn() || force ? StopGuard.NONE : new StopGuard(cluster::objection);
-        DrillOutcome outcome = new DrillRun(drill, cluster, guard, journal, maker, work).run();
+        DrillOutcome outcome = new DrillRun(drill, cluster, sites, guard, journal, maker, work).run();
         breakdowns.check();
 
         Files.writeString(report.resolve(name + ".txt"), TextReport.of(outcome));

@@ -46,6 +46,11 @@ final class DrillRun {
     private final Journal journal;
     private final RepeatedBackups backups;
     private final RestoredCluster restored;
+
+    /** Null unless the drill has a source, as is {@code mirror}. */
+    private final Sites sites;
+
+    private final MirrorSteps mirror;
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -54,16 +59,25 @@ final class DrillRun {
     /** Topics that this drill has created, or may have created. */
     private final Set<String> made = ConcurrentHashMap.newKeySet();
 
-    /** The ballast of a drill with several disks: only its logs are long enough for a move to be cut short. */
+    /** The in-sync replicas of the ballast, if a mirror or a move between disks may have copied it. */
     private final Map<TopicPartition, List<Integer>> ballast = new HashMap<>();
 
     private long startMs;
     private long endMs;
     private String version;
 
-    DrillRun(Drill drill, DrillCluster cluster, StopGuard guard, Journal journal, ClusterMaker maker, Path work) {
+    DrillRun(
+            Drill drill,
+            DrillCluster cluster,
+            Sites sites,
+            StopGuard guard,
+            Journal journal,
+            ClusterMaker maker,
+            Path work) {
         this.drill = drill;
         this.cluster = cluster;
+        this.sites = sites;
+        this.mirror = sites == null ? null : new MirrorSteps(sites, journal::tell);
         this.guard = guard;
         this.journal = journal;
         this.backups = new RepeatedBackups(cluster, work);
@@ -80,7 +94,10 @@ final class DrillRun {
             version = cluster.version();
             String present = new Tending(cluster, admins).prepare(drill.steps());
             Load load = new Load(
-                    cluster.bootstrap(), partitions, drill.workload(), "drill-" + drill.name() + "-" + startMs);
+                    sites == null ? cluster.bootstrap() : sites.clients().bootstrap(),
+                    partitions,
+                    drill.workload(),
+                    "drill-" + drill.name() + "-" + startMs);
             Conditions conditions = new Conditions(cluster.bootstrap(), admins, load, partitions);
             FaultInjector injector = new FaultInjector(
                     cluster,
@@ -100,11 +117,16 @@ final class DrillRun {
                 // Cold brokers need seconds for these 50 partitions, which would look like a fault under the load.
                 admins.awaitGroupCoordinators();
             }
-            for (TopicPlan topic : topicPlans()) {
-                journal.tell("creating topic " + topic.name() + " on the brokers " + topic.assignment());
-                admins.create(topic, cluster.isOwn(), made);
+            if (sites == null) {
+                for (TopicPlan topic : topicPlans()) {
+                    journal.tell("creating topic " + topic.name() + " on the brokers " + topic.assignment());
+                    admins.create(topic, cluster.isOwn(), made);
+                }
+                conditions.awaitAgreedFullIsr(present, SETTLE_S);
+            } else {
+                journal.tell("creating the topics at the source");
+                sites.fillSource(drill);
             }
-            conditions.awaitAgreedFullIsr(present, SETTLE_S);
             // Before the rehearsal, because a transactional id has no coordinator until it is used.
             load.processors().start();
             if (guard != StopGuard.NONE) {
@@ -187,6 +209,8 @@ final class DrillRun {
                 return load.tables().run(step, admins, journal::tell);
             } else if (step.action().isForBackup()) {
                 return backups.run(step, admins, journal::tell);
+            } else if (step.action().isForMirror()) {
+                return mirror.run(step, load);
             }
             return step.action().isForProcessor() ? processors.run(step, journal::tell) : injector.run(step);
         };
@@ -244,6 +268,12 @@ final class DrillRun {
         if (!drill.cluster().directories().isEmpty()) {
             attempt("measuring the disks", () -> measureDisks(admins, faults, shown));
         }
+        if (sites != null) {
+            attempt("judging the mirror", () -> {
+                add(mirror.judge(original, sampler::marks));
+                findBallast(admins);
+            });
+        }
         stopAndCompare(shown, records);
         backups.longestHoldMs().ifPresent(ms -> found.put(Measure.CUT_HOLD_MS, ms));
         if (drill.bounds().ofAll().containsKey(Measure.RESTORED)) {
@@ -274,6 +304,10 @@ final class DrillRun {
                 cluster,
                 faults,
                 shown.values().stream().map(DrillOutcome.Partition::changes).toList()));
+        findBallast(admins);
+    }
+
+    private void findBallast(Admins admins) {
         admins.insistOnLook(List.of()).forEach((partition, view) -> {
             if (partition.topic().equals(Tending.BALLAST)) {
                 ballast.put(partition, view.isr());

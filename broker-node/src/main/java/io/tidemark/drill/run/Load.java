@@ -65,7 +65,8 @@ final class Load {
             }
             String group = run + "-" + consumer.name();
             for (int number = 1; number <= consumer.members(); number++) {
-                members.add(WatchedConsumer.member(bootstrap, group, consumer.name() + "-" + number, topics));
+                members.add(WatchedConsumer.member(
+                        bootstrap, group, consumer.name() + "-" + number, topics, consumer.newProtocol()));
                 groups.add(group);
             }
             readers.put(consumer.name(), members);
@@ -143,6 +144,18 @@ final class Load {
                 .anyMatch(writing -> writing.partition.equals(partition)
                         && writing.plan.promises()
                         && writing.writer.sentCount() < writing.plan.count());
+    }
+
+    /** Lets producers and processors finish what they have begun, and write nothing more until {@link #resume}. */
+    void pause() {
+        // A processor needs input for its last transaction.
+        processors.pause();
+        writings.forEach(writing -> writing.writer.pause());
+    }
+
+    void resume() {
+        writings.forEach(writing -> writing.writer.resume());
+        processors.resume();
     }
 
     /** Stops the producers, and waits until every record sent was acknowledged or has failed: a minute at most. */

@@ -71,6 +71,17 @@ final class Processors {
         byName.values().forEach(Processor::release);
     }
 
+    /** Stops each processor between two transactions. */
+    void pause() {
+        byName.values().forEach(Processor::hold);
+        byName.values().forEach(Processor::commit);
+    }
+
+    /** Starts a new incarnation of each processor, as the restart of an application would. */
+    void resume() {
+        byName.values().forEach(Processor::crash);
+    }
+
     void finish() {
         byName.values().forEach(Processor::finish);
     }

@@ -1,7 +1,9 @@
 package io.tidemark.drill.run;
 
+import com.google.common.collect.Streams;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.drill.ReadRecord;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -15,6 +17,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Compares the segment files of a partition's replicas, batch by batch, up to the high watermark. Each replica rolls
@@ -104,6 +108,24 @@ final class ReplicaFiles {
         return left.size() == right.size()
                 ? Optional.empty()
                 : Optional.of("in length: " + right.size() + " batches for " + left.size());
+    }
+
+    /** Returns the records of the drill's clients that a data directory has set aside. */
+    static List<ReadRecord> setAside(Path directory, TopicPartition partition) {
+        File[] ranges = directory
+                .resolve("set-aside")
+                .resolve(partition.topic())
+                .toFile()
+                .listFiles(range -> range.getName().startsWith(partition.partition() + "."));
+        return Stream.ofNullable(ranges)
+                .flatMap(Stream::of)
+                .flatMap(range -> read(range.toPath(), Long.MAX_VALUE).stream())
+                .map(stored -> MemoryRecords.readableRecords(ByteBuffer.wrap(stored.bytes()))
+                        .firstBatch())
+                .filter(batch -> !batch.isControlBatch())
+                .flatMap(Streams::stream)
+                .map(record -> new ReadRecord(record.offset(), Long.parseLong(Utils.utf8(record.key()))))
+                .toList();
     }
 
     /** Returns the batches that begin below {@code mark}. */

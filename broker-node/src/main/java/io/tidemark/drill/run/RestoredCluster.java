@@ -27,7 +27,7 @@ record RestoredCluster(Drill drill, DrillCluster lost, RepeatedBackups backups, 
     /** @param original the partitions of the lost cluster, at the end of the load */
     Findings judge(List<Promises> original, Processors processors) {
         boolean secure = Files.exists(lost.clientFile("drill"));
-        DrillCluster cluster = maker.makeSuccessor(drill, secure, work);
+        DrillCluster cluster = maker.makeSecond(drill, secure, work);
         backups.restore(cluster);
         if (secure) {
             logInAsRestoredUser(cluster);

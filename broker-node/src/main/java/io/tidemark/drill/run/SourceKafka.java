@@ -4,6 +4,7 @@ import com.google.common.io.Resources;
 import io.tidemark.drill.Answers;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
+import io.tidemark.drill.plan.SourcePlan;
 import io.tidemark.tls.Issued;
 import io.tidemark.tls.Issuer;
 import io.tidemark.tls.SecretFile;
@@ -43,9 +44,6 @@ import org.apache.kafka.common.resource.ResourceType;
  * {@code NAME-secret}.
  */
 public final class SourceKafka implements AutoCloseable {
-    /** The full version of each release that can run. */
-    public static final Map<String, String> RELEASES = Map.of("2.8", "2.8.2", "3.9", "3.9.1", "4.4", "4.4.0");
-
     private static final int LIMIT_S = 120;
     private static final int ZOOKEEPER = 0;
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required";
@@ -61,10 +59,10 @@ public final class SourceKafka implements AutoCloseable {
 
     private final Map<Integer, Process> processes = new HashMap<>();
 
-    /** @param release a key of {@link #RELEASES} */
+    /** @param release a key of {@link SourcePlan#RELEASES} */
     public SourceKafka(String release, int brokers, boolean secure, Path directory) throws IOException {
         this.directory = Files.createDirectories(directory).toAbsolutePath();
-        this.jars = fetch(RELEASES.get(release));
+        this.jars = fetch(SourcePlan.RELEASES.get(release));
         this.hasZooKeeper = release.startsWith("2.");
         this.secure = secure;
         this.brokers = brokers;

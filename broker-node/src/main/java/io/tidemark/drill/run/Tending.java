@@ -3,6 +3,7 @@ package io.tidemark.drill.run;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.drill.Answers;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.Action;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -60,14 +62,21 @@ record Tending(DrillCluster cluster, Admins admins) {
     }
 
     void ballast(Step step) {
-        long megabytes = step.number("mb");
-        int partitions =
-                step.arguments().containsKey("partitions") ? (int) step.number("partitions") : BALLAST_PARTITIONS;
-        admins.ask(
-                admin -> admin.createTopics(List.of(new NewTopic(BALLAST, Optional.of(partitions), Optional.empty())))
-                        .all());
-        Map<String, Object> settings = ClientSettings.withLogin(
-                Map.of("bootstrap.servers", cluster.bootstrap(), "batch.size", 10 * RECORD_BYTES));
+        ballast(
+                cluster.bootstrap(),
+                step.number("mb"),
+                step.arguments().containsKey("partitions") ? (int) step.number("partitions") : BALLAST_PARTITIONS);
+    }
+
+    static void ballast(String bootstrap, long megabytes, int partitions) {
+        Map<String, Object> settings = ClientSettings.withLogin(Map.of("bootstrap.servers", bootstrap));
+        try (Admin admin = Admin.create(settings)) {
+            Answers.within(
+                    LIMIT_S,
+                    admin.createTopics(List.of(new NewTopic(BALLAST, Optional.of(partitions), Optional.empty())))
+                            .all());
+        }
+        settings.put("batch.size", 10 * RECORD_BYTES);
         RateLimiter pace = RateLimiter.create(RECORDS_PER_SECOND / 4);
         AtomicReference<Exception> failed = new AtomicReference<>();
         try (KafkaProducer<byte[], byte[]> producer =

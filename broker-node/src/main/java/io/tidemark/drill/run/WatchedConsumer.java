@@ -56,11 +56,16 @@ final class WatchedConsumer {
     }
 
     /** @param group id of the consumer group */
-    static WatchedConsumer member(String bootstrap, String group, String name, List<String> topics) {
+    static WatchedConsumer member(
+            String bootstrap, String group, String name, List<String> topics, boolean newProtocol) {
         Map<String, Object> settings = settings(bootstrap, name);
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
-        settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
-        settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 1_000);
+        if (newProtocol) {
+            settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "consumer");
+        } else {
+            settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
+            settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 1_000);
+        }
         WatchedConsumer consumer = new WatchedConsumer(settings, true, name);
         consumer.consumer.subscribe(topics);
         return consumer;

@@ -284,7 +284,8 @@ class DrillScriptTest {
     void aClusterThatRunsIsTakenOnlyIfItIsMeantAndIsLeftAsItWas() throws Exception {
         Drill drill = DrillReader.read("taken", ON_A_TAKEN_CLUSTER);
         Path inventory = Files.writeString(
-                directory.resolve("own.conf"), ClusterMaker.inventory(drill.cluster(), Surroundings.NONE));
+                directory.resolve("own.conf"),
+                new ClusterMaker(directory, List.of()).inventory(drill.cluster(), Surroundings.NONE));
         String[] cluster = {
             "--inventory",
             inventory.toString(),
