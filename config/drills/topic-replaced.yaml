@@ -1,7 +1,6 @@
-# This does not hold for 1,000 partitions on two cores: while brokers create so many logs, other topics wait for seconds.
 name: topic-replaced
 promise: >
-  A topic of 30 partitions is replaced from a backup beside the load: no client sees a part of it, and no leader or
+  A topic of 1,000 partitions is replaced from a backup beside the load: no client sees a part of it, and no leader or
   ISR of the other topic changes.
 cluster:
   topics:
@@ -12,7 +11,7 @@ workload:
   consumers:
     - {name: reader}
 steps:
-  - {at: 0s, do: ballast, mb: 100}
+  - {at: 0s, do: ballast, mb: 100, partitions: 1000}
   - {after: 0s, do: back-up}
   - {after: 0s, do: replace-ballast}
 length: 10s

@@ -27,6 +27,11 @@ public final class LogCreations {
         waiting.add(begin);
     }
 
+    /** True if a new log may have to wait for several rounds of others. */
+    boolean crowded() {
+        return waiting.size() > MOST;
+    }
+
     void ended() {
         running--;
         ended = running == 0 && waiting.isEmpty() ? 0 : ended + 1;

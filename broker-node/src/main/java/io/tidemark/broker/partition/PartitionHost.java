@@ -216,6 +216,13 @@ public final class PartitionHost {
         return partition.log();
     }
 
+    /** True if the log is still to be created among many, which can take seconds. */
+    public boolean opensLate() {
+        return log() == null
+                && !failed()
+                && partition.loop().creations(directory()).crowded();
+    }
+
     /** True while all work waits for blocking work on another thread. */
     public boolean paused() {
         return work.paused();

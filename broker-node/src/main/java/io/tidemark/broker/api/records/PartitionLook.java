@@ -84,6 +84,11 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
 
     @Override
     void hosted(PartitionHost found) {
+        if (found.opensLate()) {
+            // The other partitions of the fetch would wait too, and with them the acks of their producers.
+            notHosted();
+            return;
+        }
         host = found;
         added = adds();
         if (partition.meetsAnother(host.incarnation) || watch) {
