@@ -5,6 +5,7 @@ import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.SourcePlan;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashSet;
@@ -47,6 +48,10 @@ record Sites(Site source, Site copy, Addresses clients, Addresses link) {
         if (plan.kafka().isPresent()) {
             source = kafka(plan, clients, work.resolve("source"));
         } else {
+            // A drill that fails keeps only the logs in this folder.
+            Path logs = Files.createDirectories(work.resolve("cluster/logs/source"));
+            Files.createSymbolicLink(
+                    Files.createDirectories(work.resolve("source/cluster")).resolve("logs"), logs);
             DrillCluster east = listening.makeSecond(drill, false, work.resolve("source"));
             link.leadTo(ports(east, LINK));
             source = tidemark("east", east, link.bootstrap(), work);
