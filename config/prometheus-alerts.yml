@@ -178,6 +178,16 @@ groups:
           summary: "The last backup of {{ $labels.job }} is incomplete."
           description: "Mend the cause that tidemark backup create printed, and back up again."
 
+      - alert: TidemarkMirrorBehind
+        expr: >-
+          max by (job, mirror) (tidemark_server_mirror_problems > 0 or tidemark_server_mirror_delayseconds > 300
+          or tidemark_server_mirror_groupoffsetsageseconds > 1200)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The mirror {{ $labels.mirror }} of {{ $labels.job }} does not keep up with its source."
+          description: "tidemark mirror status names the cause."
+
       - alert: TidemarkMetadataError
         expr: max by (job) (kafka_controller_kafkacontroller_metadataerrorcount) > 0
         labels: {severity: warning}

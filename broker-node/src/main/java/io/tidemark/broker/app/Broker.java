@@ -131,7 +131,8 @@ public final class Broker {
         parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new CutWiring(broker, quorum.link(), loops, coordinators, network));
-        parts.add(new MirrorWiring(broker, partitions, network));
+        MirrorWiring mirrors = parts.add(new MirrorWiring(broker, partitions, network));
+        parts.add(new DriverWiring(broker, quorum.link(), loops, coordinators.groups(), network, mirrors));
         parts.add(new TelemetryWiring(broker));
         LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
         FigureWiring figures = parts.add(new FigureWiring(broker, partitions, coordinators, network));

@@ -8,8 +8,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.tidemark.broker.TestSoftware;
 import io.tidemark.model.metadata.BackupOrder;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.HealthServer;
+import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.app.ControllerPort;
 import io.tidemark.quorum.ratis.GhostClock;
@@ -159,6 +162,7 @@ class PrometheusAlertsTest {
         aFollowerIsSlow();
         everyPanelOfTheDashboardHasData();
         backupsFail();
+        aMirrorLacksItsFile();
         aDiskFails();
         aReplicaFails();
         aBrokerIsBusy();
@@ -263,6 +267,15 @@ class PrometheusAlertsTest {
                     new BackupOrder.Note(System.currentTimeMillis() - 3_600_000, 300_000, false), "test"));
         }
         expect("TidemarkBackupOverdue", "TidemarkBackupIncomplete");
+    }
+
+    private void aMirrorLacksItsFile() throws IOException {
+        Mirror.Settings settings = new Mirror.Settings(Uuids.random(), List.of("old-*"), 0, -1, Map.of(), false);
+        try (HarnessClient client = new HarnessClient(cluster.quorum())) {
+            client.submit(
+                    new QuorumCommand.OrderMirror(new MirrorOrder.Start("old", Mirror.NO_VERSION, settings), "test"));
+        }
+        expect("TidemarkMirrorBehind");
     }
 
     private void aDiskFails() throws IOException {

@@ -29,7 +29,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * and the source of each effective value. The sources are, in this order: the topic, a request for this broker, the
  * cluster-wide default, this broker's file, and Kafka's default.
  */
-final class TopicConfigs {
+public final class TopicConfigs {
     /** The keys that Kafka's classes do not know. The controllers validate their values. */
     private static final Map<String, ConfigDef.Type> OURS = ImmutableMap.of(
             "unclean.recovery.strategy",
@@ -43,7 +43,7 @@ final class TopicConfigs {
     private final Map<String, String> brokerConfig;
 
     /** {@code brokerConfig} uses the keys of brokers, such as log.retention.hours for retention.ms. */
-    TopicConfigs(int brokerId, Map<String, String> brokerConfig) {
+    public TopicConfigs(int brokerId, Map<String, String> brokerConfig) {
         this.brokerId = brokerId;
         this.brokerConfig = brokerConfig;
     }
@@ -66,7 +66,7 @@ final class TopicConfigs {
      * Returns the problem of a topic's configuration, such as an unknown key or a value out of range, or null if there
      * is none.
      */
-    static String problem(Map<String, String> configs) {
+    public static String problem(Map<String, String> configs) {
         for (Map.Entry<String, String> config : configs.entrySet()) {
             if (config.getValue() == null) {
                 return "no value for " + config.getKey();
@@ -122,16 +122,22 @@ final class TopicConfigs {
 
     /** Returns this broker's defaults of the keys that a protected topic pins; none unless these settings protect one. */
     Map<String, String> toPin(Map<String, String> settings, ClusterImage image) {
-        return !Protection.isIn(settings)
-                ? Map.of()
-                : effective(Map.of(), image).stream()
-                        .filter(value -> Protection.PINNED.contains(value.key()))
-                        .collect(Collectors.toMap(Value::key, TopicConfigs::asTopicValue));
+        return Protection.isIn(settings) ? Maps.filterKeys(defaults(image), Protection.PINNED::contains) : Map.of();
+    }
+
+    /** Returns the values of a topic that has no settings of its own. */
+    public Map<String, String> defaults(ClusterImage image) {
+        return effective(Map.of(), image).stream()
+                .filter(value -> value.effective() != null)
+                .collect(Collectors.toMap(Value::key, TopicConfigs::asTopicValue));
     }
 
     /** Kafka turns log.retention.hours=-1 into -3600000 ms, which a topic cannot have. */
     private static String asTopicValue(Value value) {
-        return value.effective().trim().startsWith("-") ? "-1" : value.effective();
+        return Protection.PINNED.contains(value.key())
+                        && value.effective().trim().startsWith("-")
+                ? "-1"
+                : value.effective();
     }
 
     private static void addBroker(

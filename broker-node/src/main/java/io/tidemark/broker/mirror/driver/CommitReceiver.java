@@ -1,0 +1,174 @@
+package io.tidemark.broker.mirror.driver;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Multimap;
+import io.tidemark.broker.coordinator.group.CommittedOffsets;
+import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.core.driver.GroupCommit;
+import io.tidemark.broker.core.driver.GroupCommit.Outcome;
+import io.tidemark.broker.core.driver.GroupCommit.Result;
+import io.tidemark.broker.core.driver.GroupCommit.Row;
+import io.tidemark.broker.net.Caller;
+import io.tidemark.broker.net.relay.Question;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.TopicState;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+
+/** Passes copied offsets from the driver to this broker's group coordinator, as an administrator's commit would (M25). */
+public record CommitReceiver(Groups groups, Supplier<ClusterImage> image) {
+    public static final Question<GroupCommit[], Result[]> QUESTION =
+            new Question<>(-22, GroupCommit[].class, Result[].class);
+
+    /** Returns one result for each commit. Does not block. */
+    public CompletableFuture<Result[]> receive(GroupCommit[] commits) {
+        List<CompletableFuture<Result>> results = Stream.of(commits)
+                .map(commit -> CompletableFuture.completedFuture(commit)
+                        .thenCompose(this::apply)
+                        .exceptionally(CommitReceiver::refused))
+                .toList();
+        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+                .thenApply(all -> results.stream().map(CompletableFuture::join).toArray(Result[]::new));
+    }
+
+    private static Result refused(Throwable failure) {
+        Errors error = Errors.forException(failure);
+        return switch (error) {
+            case UNKNOWN_MEMBER_ID, NON_EMPTY_GROUP -> new Result(Outcome.BUSY, "");
+            case GROUP_ID_NOT_FOUND -> Result.failed("a local group of another type has this id; delete it");
+            case OFFSET_METADATA_TOO_LARGE -> Result.failed("raise offset.metadata.max.bytes to the source's value");
+            default -> Result.failed("its coordinator answers " + error);
+        };
+    }
+
+    private CompletableFuture<Result> apply(GroupCommit commit) {
+        GroupCoordinator coordinator = groups.coordinator().orElseThrow(Errors.NOT_COORDINATOR::exception);
+        return (commit.share() ? startOffsets(coordinator, commit.group()) : committed(coordinator, commit.group()))
+                .thenCompose(present -> {
+                    Multimap<String, Row> changes = ArrayListMultimap.create();
+                    boolean ahead = false;
+                    for (Row row : commit.rows()) {
+                        TopicState topic = image.get().topic(TopicId.parse(row.topicId()));
+                        if (topic == null || groups.isSettling(topic.name())) {
+                            throw Errors.UNKNOWN_TOPIC_ID.exception();
+                        }
+                        long offset = present.getOrDefault(new TopicPartition(topic.name(), row.partition()), -1L);
+                        if (commit.replaces(row, offset)) {
+                            changes.put(topic.name(), row);
+                        } else {
+                            ahead |= offset != row.offset();
+                        }
+                    }
+                    Result result = new Result(ahead ? Outcome.AHEAD : Outcome.DONE, "");
+                    return (commit.share()
+                                    ? alter(coordinator, commit.group(), changes)
+                                    : commit(coordinator, commit.group(), changes))
+                            .thenApply(done -> result);
+                });
+    }
+
+    private static CompletableFuture<Map<TopicPartition, Long>> committed(GroupCoordinator coordinator, String group) {
+        return coordinator
+                .fetchOffsets(
+                        Caller.BROKER.asking(ApiKeys.OFFSET_FETCH),
+                        new OffsetFetchRequestGroup().setGroupId(group).setTopics(null),
+                        false)
+                .thenApply(found -> byPartition(CommittedOffsets.ofConsumers(found)));
+    }
+
+    /** Fails if the group has members, which a switch must know even if no offset changes. */
+    private static CompletableFuture<Map<TopicPartition, Long>> startOffsets(
+            GroupCoordinator coordinator, String group) {
+        AuthorizableRequestContext self = Caller.BROKER.asking(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS);
+        return coordinator
+                .shareGroupDescribe(self, List.of(group))
+                .thenCompose(described -> {
+                    if (!described.get(0).members().isEmpty()) {
+                        throw Errors.NON_EMPTY_GROUP.exception();
+                    }
+                    return coordinator.describeShareGroupAllOffsets(
+                            self,
+                            new DescribeShareGroupOffsetsRequestGroup()
+                                    .setGroupId(group)
+                                    .setTopics(null));
+                })
+                .thenApply(found -> {
+                    found.topics().forEach(topic -> topic.partitions().forEach(row -> check(row.errorCode())));
+                    return byPartition(CommittedOffsets.ofQueue(found));
+                });
+    }
+
+    private static Map<TopicPartition, Long> byPartition(List<CommittedOffsets.Offset> offsets) {
+        return offsets.stream()
+                .collect(Collectors.toMap(
+                        one -> new TopicPartition(one.topic(), one.partition()),
+                        CommittedOffsets.Offset::offset,
+                        Math::max));
+    }
+
+    private static CompletableFuture<Void> commit(
+            GroupCoordinator coordinator, String group, Multimap<String, Row> changes) {
+        OffsetCommitRequestData request = new OffsetCommitRequestData().setGroupId(group);
+        changes.asMap()
+                .forEach((topic, rows) -> request.topics()
+                        .add(new OffsetCommitRequestTopic()
+                                .setName(topic)
+                                .setTopicId(
+                                        Uuid.fromString(rows.iterator().next().topicId()))
+                                .setPartitions(rows.stream()
+                                        .map(row -> new OffsetCommitRequestPartition()
+                                                .setPartitionIndex(row.partition())
+                                                .setCommittedOffset(row.offset())
+                                                .setCommittedLeaderEpoch(row.leaderEpoch())
+                                                .setCommittedMetadata(row.metadata()))
+                                        .toList())));
+        return coordinator
+                .commitOffsets(Caller.BROKER.asking(ApiKeys.OFFSET_COMMIT), request, BufferSupplier.NO_CACHING)
+                .thenAccept(done ->
+                        done.topics().forEach(topic -> topic.partitions().forEach(row -> check(row.errorCode()))));
+    }
+
+    private static CompletableFuture<Void> alter(
+            GroupCoordinator coordinator, String group, Multimap<String, Row> changes) {
+        AlterShareGroupOffsetsRequestData request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
+        changes.asMap()
+                .forEach((topic, rows) -> request.topics()
+                        .add(new AlterShareGroupOffsetsRequestTopic()
+                                .setTopicName(topic)
+                                .setPartitions(rows.stream()
+                                        .map(row -> new AlterShareGroupOffsetsRequestPartition()
+                                                .setPartitionIndex(row.partition())
+                                                .setStartOffset(row.offset()))
+                                        .toList())));
+        return coordinator
+                .alterShareGroupOffsets(Caller.BROKER.asking(ApiKeys.ALTER_SHARE_GROUP_OFFSETS), group, request)
+                .thenAccept(done -> {
+                    check(done.errorCode());
+                    done.responses().forEach(topic -> topic.partitions().forEach(row -> check(row.errorCode())));
+                });
+    }
+
+    private static void check(short errorCode) {
+        Errors.forCode(errorCode).maybeThrow();
+    }
+}

@@ -1,0 +1,174 @@
+package io.tidemark.broker.mirror.driver;
+
+import com.google.common.base.Utf8;
+import com.google.common.collect.Lists;
+import io.tidemark.broker.controllers.MetadataWaiter;
+import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.core.driver.CallFailed;
+import io.tidemark.broker.core.driver.GroupCommit;
+import io.tidemark.broker.core.driver.GroupCommit.Result;
+import io.tidemark.broker.core.driver.LocalCluster;
+import io.tidemark.broker.mirror.ProgressSurvey;
+import io.tidemark.broker.net.relay.Relay;
+import io.tidemark.broker.net.relay.Reply;
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MirrorProgress;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.MonoClock;
+import io.tidemark.node.OffsetBatches;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Carries the calls of a driver to the controllers and the brokers of this cluster, with the rights of this broker. Blocks. */
+public record OwnCluster(
+        Supplier<ClusterImage> images,
+        QuorumPort quorum,
+        MetadataWaiter metadata,
+        ProgressSurvey survey,
+        Groups groups,
+        Relay relay,
+        TopicRules topics,
+        boolean hasAuthorizer)
+        implements LocalCluster {
+    private static final long CONTROLLERS_MS = 30_000;
+    private static final long COORDINATOR_MS = 5_000;
+    private static final int COMMITS_PER_QUESTION = 20;
+
+    /** This broker's defaults for the settings of topics, and its check of such settings. */
+    public record TopicRules(
+            Function<ClusterImage, Map<String, String>> defaults, Predicate<Map<String, String>> legal) {}
+
+    private record Sent(List<GroupCommit> commits, Reply<Result[]> reply) {}
+
+    @Override
+    public MonoTime now() {
+        return MonoClock.SYSTEM.now();
+    }
+
+    @Override
+    public long wallMs() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public ClusterImage image() {
+        return images.get();
+    }
+
+    @Override
+    public QuorumReply submit(QuorumCommand command) {
+        QuorumReply.Answer answer;
+        do {
+            answer = await(quorum.submit(command), "controllers");
+        } while (answer.error() == ErrorCode.UNFINISHED);
+        await(metadata.whenApplied(answer.index()), "controllers");
+        return answer.reply();
+    }
+
+    @Override
+    public List<MirrorProgress> progress(String mirror) {
+        return await(survey.gather(mirror), "leaders");
+    }
+
+    @Override
+    public Map<String, Result> commit(List<GroupCommit> commits) {
+        Map<String, Result> results = new HashMap<>();
+        Map<Integer, List<GroupCommit>> byBroker = new TreeMap<>();
+        for (GroupCommit commit : commits) {
+            int broker = groups.partitionOf(commit.group())
+                    .map(PartitionState::leader)
+                    .orElse(PartitionState.NO_LEADER);
+            if (broker == PartitionState.NO_LEADER) {
+                results.put(
+                        commit.group(),
+                        Result.failed("it has no coordinator here; check the topic __consumer_offsets"));
+            } else {
+                byBroker.computeIfAbsent(broker, first -> new ArrayList<>()).addAll(inBatches(commit));
+            }
+        }
+        List<Sent> sent = new ArrayList<>();
+        byBroker.forEach((broker, all) -> Lists.partition(all, COMMITS_PER_QUESTION)
+                .forEach(some -> sent.add(
+                        new Sent(some, relay.ask(broker, CommitReceiver.QUESTION, some.toArray(GroupCommit[]::new))))));
+        for (Sent one : sent) {
+            for (int i = 0; i < one.commits().size(); i++) {
+                results.merge(
+                        one.commits().get(i).group(),
+                        result(one.reply(), i),
+                        BinaryOperator.maxBy(Comparator.comparing(Result::outcome)));
+            }
+        }
+        return results;
+    }
+
+    /** A coordinator writes each commit as one batch of a limited size. */
+    private List<GroupCommit> inBatches(GroupCommit commit) {
+        String longest = commit.rows().stream()
+                .map(GroupCommit.Row::metadata)
+                .max(Comparator.comparingInt(Utf8::encodedLength))
+                .orElse("");
+        int size = OffsetBatches.offsetsPerRequest(
+                commit.group() + longest,
+                commit.rows().stream()
+                        .map(GroupCommit.Row::topicId)
+                        .distinct()
+                        .map(id -> image().topic(TopicId.parse(id)))
+                        .filter(Objects::nonNull)
+                        .map(TopicState::name));
+        return Lists.transform(
+                Lists.partition(commit.rows(), size), rows -> new GroupCommit(commit.group(), commit.share(), rows));
+    }
+
+    private static Result result(Reply<Result[]> reply, int index) {
+        try {
+            return reply.await(COORDINATOR_MS)[index];
+        } catch (IOException e) {
+            return Result.failed(e.getMessage());
+        }
+    }
+
+    @Override
+    public Map<String, String> topicDefaults() {
+        return topics.defaults().apply(image());
+    }
+
+    @Override
+    public boolean accepts(ConfigResource.Type type, Map<String, String> settings) {
+        return type == ConfigResource.Type.GROUP
+                ? groups.configs().problem(settings).isEmpty()
+                : topics.legal().test(settings);
+    }
+
+    private static <T> T await(CompletionStage<T> answer, String asked) {
+        try {
+            return answer.toCompletableFuture().get(CONTROLLERS_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new CallFailed("the " + asked + " of this cluster do not answer; see 'tidemark cluster health'");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CallFailed("the driver is stopping");
+        }
+    }
+}
