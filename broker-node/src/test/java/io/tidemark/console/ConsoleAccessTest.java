@@ -106,6 +106,7 @@ class ConsoleAccessTest {
                             "brokers/2/partitions",
                             "balance",
                             "balance/plan",
+                            "mirrors",
                             "history",
                             "history/outline",
                             "state",

@@ -7,6 +7,7 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.compaction.CompactionStatus;
 import io.tidemark.broker.storage.log.TimestampLookup;
 import io.tidemark.model.MonoTime;
+import io.tidemark.model.metadata.MirrorProgress;
 
 /**
  * The state of one replica on its broker.
@@ -17,6 +18,7 @@ import io.tidemark.model.MonoTime;
  * @param lacksRoom true if records of clients are refused because the disk lacks room
  * @param heldBy the record from the future because of which retention.ms deletes nothing; null if there is none
  * @param compaction null unless the log is compacted
+ * @param mirror null unless the replica leads
  */
 record Standing(
         Explanation explanation,
@@ -27,7 +29,8 @@ record Standing(
         CompactionStatus compaction,
         SettledBound bound,
         LogScrub.Status scrub,
-        StableOffsetHold unstable) {
+        StableOffsetHold unstable,
+        MirrorProgress mirror) {
     /** Called on the partition loop only. */
     static Standing of(PartitionHost host, MonoTime now) {
         return new Standing(
@@ -39,7 +42,8 @@ record Standing(
                 host.compaction().wanted() ? host.compaction().status() : null,
                 host.replica() == null ? SettledBound.UNKNOWN : host.replica().settledBound(),
                 host.scrub().status(),
-                StableOffsetHold.of(host));
+                StableOffsetHold.of(host),
+                host.progress());
     }
 
     /** The state in one word. */

@@ -210,6 +210,7 @@ public final class WhyPage implements Page {
         }
         Map<String, Object> facts = ExplanationJson.of(topic, partition, brokerId, standing, absences);
         facts.put("slowBy", machine.warnings());
+        facts.put("mirror", MirrorText.json(standing.mirror()));
         return facts;
     }
 
@@ -221,7 +222,7 @@ public final class WhyPage implements Page {
         if (standing.unstable() != null) {
             text.append("  ").append(coordinators.words(standing.unstable())).append('\n');
         }
-        return text.toString();
+        return text + indented(MirrorText.words(standing.mirror()));
     }
 
     /** Returns null if this broker has no replica of the partition. */

@@ -47,6 +47,7 @@ public final class Routes {
         get("cluster/status", Kind.PAGE, cluster::status);
         get("find", Kind.PAGE, cluster::find);
         get("charts", Kind.PAGE, charts::ofBrokers);
+        get("mirrors", Kind.PAGE, new MirrorApi(new OwnResources(sources.kafka()))::list);
         get("latency", Kind.PAGE, new LatencyApi(backend)::summary);
         BrokerApi brokers = new BrokerApi(sources);
         get("brokers", Kind.PAGE, brokers::nodes);

@@ -90,6 +90,7 @@ class ExplanationTextTest {
                 null,
                 SettledBound.UNKNOWN,
                 new LogScrub.Status(null, List.of(), 0, 0),
+                null,
                 null);
         PartitionWarnings warnings = new PartitionWarnings(30_000);
 

@@ -9,6 +9,7 @@ import { UNKNOWN, ago, count, number, rate, time } from "../parts/words.js";
 import { BrokerCard } from "./brokers.js";
 import { GroupTable, groupLink, lagTime } from "./groups.js";
 import { SlowNotice } from "./latency.js";
+import { Mirrors } from "./mirrors.js";
 
 function oldestUnread(group, complete) {
   if (!complete) {
@@ -62,7 +63,7 @@ export function Overview() {
           ],
         }),
         operator
-          ? [h(TrafficCharts, { path: ["charts"] }), h(LatencyCharts), h(BrokerCard)]
+          ? [h(Mirrors), h(TrafficCharts, { path: ["charts"] }), h(LatencyCharts), h(BrokerCard)]
           : h(Card, { title: "Your groups" }, h(GroupTable)),
       ],
     ),
