@@ -1,6 +1,5 @@
 package io.tidemark.quorum.core;
 
-import com.google.common.base.Strings;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState;
@@ -32,13 +31,13 @@ final class MirrorChange {
     static final int MAX_TEXT = 256 << 10;
 
     /** Ends the decision of an order that is refused. */
-    static final class Refusal extends RuntimeException {
+    static final class Refusal extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
         final ErrorCode error;
 
         Refusal(ErrorCode error, String message) {
-            super(message, null, false, false);
+            super(message);
             this.error = error;
         }
     }
@@ -71,7 +70,7 @@ final class MirrorChange {
     /** @param message has a %s for each value */
     static void require(boolean holds, ErrorCode error, String message, Object... values) {
         if (!holds) {
-            throw new Refusal(error, Strings.lenientFormat(message, values));
+            throw new Refusal(error, String.format(message, values));
         }
     }
 

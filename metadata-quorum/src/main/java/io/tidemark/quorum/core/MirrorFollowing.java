@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 
 /**
  * Decides the orders of a mirror's driver, which keep the copies in line with the source: topics, partitions, leader epochs,
@@ -167,7 +166,6 @@ final class MirrorFollowing {
         }
     }
 
-    /** The id of a copied ACL begins with the id of its mirror, which is all that {@link Mirror#aclsIn} needs. */
     static void copy(MirrorChange change, MirrorOrder.Acls order) {
         Mirror mirror = change.mirror;
         AccessState access = change.image.access();
@@ -177,7 +175,7 @@ final class MirrorFollowing {
                 "a mirror copies no ACL of the cluster resource");
         Seeded ids = new Seeded(change.context.random());
         List<MetadataRecord.AclCreated> wanted = order.create().stream()
-                .map(acl -> new MetadataRecord.AclCreated(new UUID(mirror.id(), ids.next()), acl))
+                .map(acl -> mirror.creationOf(acl, ids.next()))
                 .toList();
         Decision created = AclChanges.create(access, new QuorumCommand.CreateAcls(wanted, change.client));
         if (created.reply() instanceof QuorumReply.Refused refused) {

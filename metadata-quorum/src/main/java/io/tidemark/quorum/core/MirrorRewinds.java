@@ -2,7 +2,6 @@ package io.tidemark.quorum.core;
 
 import static io.tidemark.quorum.core.MirrorChange.require;
 
-import com.google.common.base.Ascii;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.CopyState;
@@ -77,7 +76,8 @@ final class MirrorRewinds {
     private String freeName(String topic) {
         for (int turn = 1; ; turn++) {
             String suffix = turn == 1 ? SUFFIX : SUFFIX + "-" + turn;
-            String name = Ascii.truncate(topic, TopicNameRules.MAX_LENGTH - suffix.length(), "") + suffix;
+            String name =
+                    topic.substring(0, Math.min(topic.length(), TopicNameRules.MAX_LENGTH - suffix.length())) + suffix;
             if (change.image.topic(name) == null && names.collision(change.image, name) == null && given.add(name)) {
                 names.claim(name);
                 return name;

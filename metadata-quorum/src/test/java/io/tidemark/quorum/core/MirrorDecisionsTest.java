@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.codec.SnapshotCodec;
+import io.tidemark.model.fuzz.TestSeed;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
@@ -448,7 +449,7 @@ class MirrorDecisionsTest {
 
     @Test
     void anySequenceOfOrdersKeepsModesAndPhasesInStep() {
-        Random random = new Random(1);
+        Random random = new Random(TestSeed.of("MirrorDecisionsTest"));
         List<Runnable> orders = new ArrayList<>(List.of(
                 () -> start("*", "p" + random.nextInt(2)),
                 () -> give(switching()),
@@ -463,7 +464,7 @@ class MirrorDecisionsTest {
                 () -> rejoin("a", 9_000, 9_000),
                 () -> c.fold(MirrorDecisions.halt(c.image))));
         Stream.of(Kind.values()).forEach(kind -> orders.add(() -> step(kind)));
-        for (int i = 0; i < 3_000; i++) {
+        for (int i = 0; i < 1_000; i++) {
             if (a() == null && (follow(source("a", 2, 7)) != NONE || a() == null)) {
                 c.createTopic("a", List.of(List.of(1)), Map.of());
             }

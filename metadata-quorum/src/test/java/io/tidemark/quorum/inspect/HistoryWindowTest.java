@@ -112,14 +112,7 @@ class HistoryWindowTest {
     @Test
     void restoreFromABackupIsToldOnlyToThoseWhoMaySeeItsTopic() throws IOException {
         try (FixtureLog log = new FixtureLog(directory)) {
-            log.bootstrap();
-            log.start(1);
-            log.append(new MetadataEntry(
-                    log.image().tip(),
-                    FixtureLog.NOON,
-                    new MetadataEntry.Cause("FinalizeLevel", -1, -1, "", ""),
-                    List.of(new MetadataRecord.LevelFinalized(MetadataLevel.BACKUPS)),
-                    new QuorumReply.Done()));
+            startAtLatestLevel(log);
             BackupOrder.NewCopy topic = new BackupOrder.NewCopy("salaries", 1, 1, Map.of("retention.ms", "5"), 0, 0);
             log.run(new QuorumCommand.BeginRestore(new BackupOrder.Begin("k", List.of(topic), false, false), "me"));
             TopicId id = log.image().hiddenTopics().keySet().iterator().next();
@@ -231,8 +224,7 @@ class HistoryWindowTest {
     @Test
     void ordersOfAMirrorAreToldWithoutTheNamesOfItsTopics() throws IOException {
         try (FixtureLog log = new FixtureLog(directory)) {
-            log.run(new QuorumCommand.Bootstrap(MetadataLevel.MIRRORS, Map.of()));
-            log.start(1);
+            startAtLatestLevel(log);
             Mirror.Settings settings = new Mirror.Settings("east", List.of("salaries"), 0, 1, Map.of(), true);
             log.run(new QuorumCommand.OrderMirror(new MirrorOrder.Start("old", 0, settings), "me"));
             long version = log.image().mirrors().named("old").version();
@@ -247,11 +239,23 @@ class HistoryWindowTest {
             assertThat(new EventSearch(new Only("salaries"), "salaries", -1)
                             .from(window, 0, true, 99, () -> true)
                             .toString())
-                    .contains("created copies", "made topics writable and set the mirror old to forced");
+                    .contains("created copies", "made topics writable");
             assertThat(new EventSearch(new Only("orders"), null, -1)
                             .from(window, 0, true, 99, () -> true)
                             .toString())
+                    .contains("set the mirror old to forced")
                     .doesNotContain("salaries");
         }
+    }
+
+    private static void startAtLatestLevel(FixtureLog log) {
+        log.bootstrap();
+        log.start(1);
+        log.append(new MetadataEntry(
+                log.image().tip(),
+                FixtureLog.NOON,
+                new MetadataEntry.Cause("FinalizeLevel", -1, -1, "", ""),
+                List.of(new MetadataRecord.LevelFinalized(MetadataLevel.LATEST)),
+                new QuorumReply.Done()));
     }
 }

@@ -104,7 +104,14 @@ public record CopyState(
 
     /** True if the partition is writable, and was never copied. */
     public boolean isNone() {
-        return writable() && firstOwnEpoch == 0 && retentionFromMs == 0 && !foreign;
+        return writable()
+                && firstOwnEpoch == 0
+                && retentionFromMs == 0
+                && !foreign
+                && !mirrored
+                && rewoundEpoch == 0
+                && cutAt == NO_CUT
+                && countedIds == 0;
     }
 
     public boolean retentionRests(long wallMs) {

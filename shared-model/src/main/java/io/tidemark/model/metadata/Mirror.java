@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -154,6 +155,11 @@ public record Mirror(
     /** True while new topics, settings and ACLs are copied. They rest while a fence may stand, or it would be copied (M26). */
     public boolean copiesSettings() {
         return phase == Phase.COPYING && fence.isEmpty();
+    }
+
+    /** Returns the record that creates a copied ACL. Its id begins with that of the mirror. */
+    public MetadataRecord.AclCreated creationOf(Acl acl, long random) {
+        return new MetadataRecord.AclCreated(new UUID(id, random), acl);
     }
 
     /** Returns the ACLs that this mirror has created. */

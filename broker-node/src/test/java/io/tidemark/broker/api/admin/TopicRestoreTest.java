@@ -7,11 +7,15 @@ import io.tidemark.backup.CutCall;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
+import io.tidemark.broker.security.access.Rights;
 import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.model.Cut;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.HiddenName;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.MirrorView;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.SavedOffset;
@@ -354,5 +358,52 @@ class TopicRestoreTest {
             assertThatThrownBy(new OwnAdmin(admin).order(OwnResource.BACKUP, words[0], words[1])::get)
                     .hasCauseInstanceOf(InvalidRequestException.class);
         }
+    }
+
+    private static void give(MirrorOrder order) throws Exception {
+        new OwnAdmin(admin)
+                .order(OwnResource.MIRROR, order.verb(), OwnCalls.JSON.writeValueAsString(order))
+                .get();
+        cluster.awaitSameMetadata();
+    }
+
+    private static long mirrorVersion() throws Exception {
+        return OwnCalls.JSON
+                .readValue(new OwnAdmin(admin).describe(OwnResource.MIRROR).get(), MirrorView.class)
+                .named("west")
+                .version();
+    }
+
+    /** Brokers never see this topic hidden, because one entry hides and restores it. */
+    @Test
+    void topicThatAMirrorCopiesAnewTakesItsRecordsAndOffsetsToItsNewName() throws Exception {
+        String id = filled("twin", 5).toString();
+        admin.alterConsumerGroupOffsets("twins", at("twin", 3)).all().get();
+        Mirror.Settings settings = new Mirror.Settings("other", List.of("twin"), 0, 3, Map.of(), false);
+        give(new MirrorOrder.Seal("other", 1, List.of(id), true));
+        give(new MirrorOrder.Rejoin("west", 0, settings, List.of(new MirrorOrder.Successor(id, id, 0, List.of())), 0));
+        try (KafkaConsumer<String, String> early = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", cluster.bootstrap()), new StringDeserializer(), new StringDeserializer())) {
+            assertThat(early.partitionsFor("twin")).isEmpty();
+            Awaitility.await()
+                    .pollInSameThread()
+                    .until(() -> !early.partitionsFor("unmirrored").isEmpty());
+        }
+        assertThat(cluster.image().topic("twin"))
+                .as("a topic that was created automatically")
+                .isNull();
+        give(new MirrorOrder.Follow(
+                "west", mirrorVersion(), List.of(new MirrorOrder.SourceTopic("twin", id, 1, 0, Map.of()))));
+        Object forStrangers = new MirrorHandler(cluster::image)
+                .describe(Rights.NONE, Map.of())
+                .toCompletableFuture()
+                .get();
+        assertThat(forStrangers.toString()).contains("west").doesNotContain("twin");
+        give(new MirrorOrder.Step("west", mirrorVersion(), MirrorOrder.Kind.FORCE));
+        give(new MirrorOrder.Step("west", mirrorVersion(), MirrorOrder.Kind.FINISH));
+        GroupClients.produce(cluster, "twin", 1, 0, 1);
+        assertThat(read("twin", 1)).hasSize(1);
+        assertThat(read("twin.before-rewind", 5)).hasSize(5);
+        Awaitility.await().untilAsserted(() -> assertThat(offsets("twins")).isEqualTo(at("twin.before-rewind", 3)));
     }
 }
