@@ -11,6 +11,7 @@ import io.tidemark.cli.common.Terminal;
 import io.tidemark.cli.disk.DiskCommands;
 import io.tidemark.cli.group.GroupCommands;
 import io.tidemark.cli.latency.Latency;
+import io.tidemark.cli.mirror.MirrorCommands;
 import io.tidemark.cli.record.Consume;
 import io.tidemark.cli.record.Produce;
 import io.tidemark.cli.topic.TopicCommands;
@@ -36,27 +37,18 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "tidemark")
 public final class CliMain implements Terminal.Owner {
-    private static final Map<String, Class<?>> COMMANDS = Map.of(
-            "topic",
-            TopicCommands.class,
-            "produce",
-            Produce.class,
-            "consume",
-            Consume.class,
-            "group",
-            GroupCommands.class,
-            "balance",
-            Balance.class,
-            "latency",
-            Latency.class,
-            "retire",
-            Retire.class,
-            "disk",
-            DiskCommands.class,
-            "backup",
-            BackupCommands.class,
-            "certificates",
-            ControllerCertificates.class);
+    private static final Map<String, Class<?>> COMMANDS = Map.ofEntries(
+            Map.entry("topic", TopicCommands.class),
+            Map.entry("produce", Produce.class),
+            Map.entry("consume", Consume.class),
+            Map.entry("group", GroupCommands.class),
+            Map.entry("balance", Balance.class),
+            Map.entry("latency", Latency.class),
+            Map.entry("retire", Retire.class),
+            Map.entry("disk", DiskCommands.class),
+            Map.entry("backup", BackupCommands.class),
+            Map.entry("certificates", ControllerCertificates.class),
+            Map.entry("mirror", MirrorCommands.class));
 
     @Option(
             names = {"-h", "--help"},

@@ -59,6 +59,7 @@ class ArchitectureTest {
                     ALL + "cli",
                     ALL + "junit",
                     ALL + "store",
+                    ALL + "mirror",
                     ALL + "backup");
 
     /** Leaves out the name under which the first release started {@code FormatMain}. */
@@ -398,8 +399,9 @@ class ArchitectureTest {
 
     @Test
     void commandIsOnlyAClientAndTheTestLibraryNeedsOnlyJunit() {
-        usesBelow(ALL, "cli", "config", "model", "node", "tls", "store", "backup")
+        usesBelow(ALL, "cli", "config", "model", "node", "tls", "store", "backup", "mirror")
                 .check(MAIN);
+        usesBelow(ALL, "mirror", "model", "backup").check(MAIN);
         onlyIn(ALL + "cli..", ALL + "cli..").check(MAIN);
         onlyIn(ALL + "junit..", ALL + "junit..").check(MAIN);
         onlyIn("org.junit..", ALL + "junit").check(MAIN);

@@ -35,6 +35,11 @@ record Draft(ClusterImage image, Map<PartitionId, PartitionCopy> copies, Map<Par
         boolean partial = cut == null;
         List<String> problems = new ArrayList<>(partial ? List.of() : cut.problems());
         problems.addAll(named(Maps.transformValues(stale, reason -> "not up to date, because " + reason)));
+        if (!partial
+                && copies.keySet().stream()
+                        .anyMatch(one -> image.topic(one.topicId()).copied())) {
+            problems.add(Summary.MIRRORED);
+        }
         boolean complete =
                 !partial && stale.isEmpty() && cut.unreadGroups().partitions().isEmpty();
         return new Summary(

@@ -29,4 +29,13 @@ public record Summary(
         int partitions,
         long bytes,
         long newBytes,
-        List<String> problems) {}
+        List<String> problems) {
+    /** The problem of every backup of a twin. */
+    public static final String MIRRORED =
+            "some topics are copies of a mirror, and the commits of their source cannot be held back";
+
+    /** True if the backup is as good as its cluster allows: atomic, or a complete one of a twin. */
+    public boolean successful() {
+        return atomic || (complete && problems.equals(List.of(MIRRORED)));
+    }
+}

@@ -64,14 +64,14 @@ public final class Pruner {
     }
 
     private static Optional<Summary> lastWhole(List<Summary> all, long untilMs) {
-        return Streams.findLast(all.stream().filter(backup -> backup.timeMs() <= untilMs && backup.atomic()));
+        return Streams.findLast(all.stream().filter(backup -> backup.timeMs() <= untilMs && backup.successful()));
     }
 
     private static Summary best(List<Summary> all) {
         return Collections.max(
                 all,
                 Comparator.comparing(Summary::complete)
-                        .thenComparing(Summary::atomic)
+                        .thenComparing(Summary::successful)
                         .thenComparing(Summary::id));
     }
 

@@ -21,15 +21,14 @@ import io.tidemark.cli.common.Text;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BackupOrder;
+import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.store.Store;
 import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -47,7 +46,6 @@ import picocli.CommandLine.Parameters;
         description =
                 "Backs up all topics, settings, group offsets, users, ACLs and quotas at one moment. Copies only what is new.")
 final class BackupCreate extends ClientCommand {
-    private static final Pattern RATE = Pattern.compile("([1-9]\\d{0,8})([KMG])(I?B)?");
 
     @Parameters(paramLabel = "LOCATION", description = StoreCommand.LOCATION)
     private String location;
@@ -88,11 +86,7 @@ final class BackupCreate extends ClientCommand {
         }
         excluded.checkUsage();
         if (rate != null) {
-            Matcher parts = RATE.matcher(rate.toUpperCase(Locale.ROOT));
-            if (!parts.matches()) {
-                throw Failure.ofUsage("--rate needs a size such as 500K, 50M or 1G, not '" + rate + "'");
-            }
-            bytesPerSecond = Long.parseLong(parts.group(1)) << (10 * (1 + "KMG".indexOf(parts.group(2))));
+            bytesPerSecond = Text.rate(rate);
         }
         try {
             voters = controllers == null ? voters : QuorumVoter.withValidHosts(QuorumVoter.parseList(controllers));
@@ -151,16 +145,19 @@ final class BackupCreate extends ClientCommand {
             backup = create(cluster, backups, host);
         }
         report(backup, host.nowMs() - beganMs);
+        if (backup.problems().contains(Summary.MIRRORED)) {
+            warnOfLateCopies(cluster);
+        }
         try {
             new OwnCalls(cluster)
                     .order(new BackupOrder.Note(
-                            backup.timeMs(), every == null ? 0 : every.toMillis(), backup.atomic()));
+                            backup.timeMs(), every == null ? 0 : every.toMillis(), backup.successful()));
         } catch (KafkaException e) {
             terminal.note("warning: the cluster's health will not show this backup: " + Failure.describe(e));
         }
         // Neither this machine's clock nor the cluster's can make backups expire early on its own.
         prune(backups, host, Math.min(backup.timeMs(), System.currentTimeMillis()));
-        if (!backup.atomic()) {
+        if (!backup.successful()) {
             throw new Failure("the backup " + backup.id() + " is " + BackupList.state(backup)
                     + ", so a restore may tear transactions; repeat it when the cause is mended");
         }
@@ -197,6 +194,26 @@ final class BackupCreate extends ClientCommand {
                     "the backup is not encrypted; it lacks the nodes' files and private keys, so keep a copy of those too");
         }
         madeOne = true;
+    }
+
+    private void warnOfLateCopies(Cluster cluster) throws IOException {
+        try {
+            List<String> late = new OwnCalls(cluster)
+                    .read(MirrorStatus.RESOURCE, MirrorStatus[].class).stream()
+                            .flatMap(Stream::of)
+                            .flatMap(status -> status.partitions().stream())
+                            .filter(row -> row.source() != null
+                                    && !row.caughtUp()
+                                    && !excluded.names().test(row.topic()))
+                            .map(row -> row.topic() + "-" + row.partition())
+                            .toList();
+            if (!late.isEmpty()) {
+                terminal.note(
+                        "warning: these partitions have not caught up with their source: " + MirrorStatus.some(late));
+            }
+        } catch (KafkaException e) {
+            terminal.note("warning: the delay of the mirrors is unknown: " + Failure.describe(e));
+        }
     }
 
     private boolean makeRoom(Backups backups, Host host) {

@@ -117,10 +117,10 @@ final class RestorePoint {
         if (exact && next == null) {
             throw new Failure("--exact needs a backup from after " + at + ", and the newest is of "
                     + BackupList.time(backup) + "; create one first, or leave out --exact");
-        } else if (!exact && !backup.atomic()) {
+        } else if (!exact && !backup.successful()) {
             throw new Failure(flaws(backup) + ". To restore it anyway, choose it with --id "
                     + Listing.number(backup.id())
-                    + Streams.findLast(all.stream().limit(all.indexOf(backup)).filter(Summary::atomic))
+                    + Streams.findLast(all.stream().limit(all.indexOf(backup)).filter(Summary::successful))
                             .map(whole -> "; --id " + Listing.number(whole.id()) + " is the complete one of "
                                     + BackupList.time(whole))
                             .orElse(""));

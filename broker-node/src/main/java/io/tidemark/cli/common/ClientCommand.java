@@ -91,7 +91,8 @@ public abstract class ClientCommand implements Callable<Integer> {
             throw Failure.ofUsage("--timeout needs 1 to 86400 seconds");
         }
         checkUsage();
-        try (Cluster cluster = Cluster.connect(settings(), Duration.ofSeconds(timeoutSeconds), terminal)) {
+        try (Cluster cluster =
+                Cluster.connect(settings(), "with -b HOST:PORT", Duration.ofSeconds(timeoutSeconds), terminal)) {
             run(cluster);
         }
         return 0;

@@ -44,7 +44,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * KafkaException.
  */
 public final class Cluster implements AutoCloseable {
-    static final String SERVERS = "bootstrap.servers";
+    public static final String SERVERS = "bootstrap.servers";
     public static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
@@ -80,17 +80,18 @@ public final class Cluster implements AutoCloseable {
         this.brokers = admin.describeCluster().nodes();
     }
 
-    static Cluster connect(Map<String, String> given, Duration timeout, Terminal terminal) {
+    /** @param option completes "name a broker", by saying where the user gives the address */
+    public static Cluster connect(Map<String, String> given, String option, Duration timeout, Terminal terminal) {
         List<HostPort> addresses = Reachability.parse(given.get(SERVERS));
         Reachability.noneListens(addresses).ifPresent(reasons -> {
-            throw new Failure("no broker can be reached: " + reasons
-                    + "; start the cluster, or name another one with -b HOST:PORT");
+            throw new Failure(
+                    "no broker can be reached: " + reasons + "; start the cluster, or name another one " + option);
         });
         Map<String, String> settings = new HashMap<>(given);
         settings.put(SERVERS, addresses.stream().map(HostPort::toString).collect(Collectors.joining(",")));
         Cluster cluster = new Cluster(settings, timeout, terminal);
         try {
-            cluster.awaitAnswer(addresses.get(0));
+            cluster.awaitAnswer(addresses.get(0), option);
             return cluster;
         } catch (RuntimeException e) {
             cluster.close();
@@ -98,7 +99,7 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    private void awaitAnswer(HostPort first) {
+    private void awaitAnswer(HostPort first, String option) {
         String protocol =
                 settings.getOrDefault("security.protocol", "PLAINTEXT").toUpperCase(Locale.ROOT);
         try {
@@ -106,7 +107,7 @@ public final class Cluster implements AutoCloseable {
         } catch (TimeoutException | ExecutionException | InterruptedException e) {
             if (e.getCause() instanceof UnsupportedVersionException) {
                 throw new Failure(
-                        first + " is no broker's listener, but probably a controller's; name a broker with -b");
+                        first + " is no broker's listener, but probably a controller's; name a broker " + option);
             }
             Optional<String> mismatch = Reachability.mismatch(first, protocol);
             if (mismatch.isPresent() && (!brokers.isDone() || brokers.isCompletedExceptionally())) {

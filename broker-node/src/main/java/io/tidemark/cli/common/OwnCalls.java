@@ -73,7 +73,8 @@ public record OwnCalls(Cluster cluster) {
                                 + " during an upgrade, use the console of an upgraded broker"));
     }
 
-    private <T> Optional<T> read(String resource, Class<T> type) throws IOException {
+    /** Returns the description of a resource; nothing if the broker does not know it. */
+    public <T> Optional<T> read(String resource, Class<T> type) throws IOException {
         try {
             String text = cluster.await(new OwnAdmin(cluster.admin).describe(resource));
             return Optional.of(JSON.readValue(text, type));

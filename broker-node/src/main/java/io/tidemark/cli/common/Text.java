@@ -7,10 +7,13 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Text helpers of the commands: escapes bytes for a terminal, formats counts, and splits {@code KEY=VALUE}. */
 public final class Text {
     private static final HexFormat HEX = HexFormat.of();
+    private static final Pattern RATE = Pattern.compile("([1-9]\\d{0,8})([KMG])(I?B)?");
 
     private Text() {}
 
@@ -60,5 +63,14 @@ public final class Text {
             throw Failure.ofUsage("expected KEY=VALUE, not '" + text + "'");
         }
         return Map.entry(text.substring(0, equals), text.substring(equals + 1));
+    }
+
+    /** Returns the bytes in the value of {@code --rate}. */
+    public static long rate(String text) {
+        Matcher parts = RATE.matcher(text.toUpperCase(Locale.ROOT));
+        if (!parts.matches()) {
+            throw Failure.ofUsage("--rate needs a size such as 500K, 50M or 1G, not '" + text + "'");
+        }
+        return Long.parseLong(parts.group(1)) << (10 * (1 + "KMG".indexOf(parts.group(2))));
     }
 }

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 
 /** Starts clusters with an authorizer and a second listener for SCRAM. The user "root" and the plain listener may do everything. */
-final class LoginCluster {
-    static final Map<String, String> ONE_BROKER = Map.of(
+public final class LoginCluster {
+    public static final Map<String, String> ONE_BROKER = Map.of(
             "offsets.topic.replication.factor",
             "1",
             "share.coordinator.state.topic.replication.factor",
@@ -18,7 +18,7 @@ final class LoginCluster {
 
     private LoginCluster() {}
 
-    static BrokerCluster start(Path root, int brokers, Map<String, String> settings) {
+    public static BrokerCluster start(Path root, int brokers, Map<String, String> settings) {
         return new BrokerCluster(root, 1, brokers, settings, id -> {
             String listeners = "PLAINTEXT://127.0.0.1:%d,SASL_PLAINTEXT://127.0.0.1:%d"
                     .formatted(FreePorts.next(), FreePorts.next());

@@ -18,24 +18,24 @@ import java.util.List;
 import java.util.Map;
 
 /** Runs commands of {@code tidemark} in this process, with the properties of one client. */
-record Shell(Map<String, Object> client) {
-    record Result(String out, String err) {
-        JsonNode json() throws IOException {
+public record Shell(Map<String, Object> client) {
+    public record Result(String out, String err) {
+        public JsonNode json() throws IOException {
             return OwnCalls.JSON.readTree(out);
         }
     }
 
-    static Shell of(BrokerCluster cluster) {
+    public static Shell of(BrokerCluster cluster) {
         return new Shell(Map.of("bootstrap.servers", cluster.bootstrap()));
     }
 
     /** Asserts the exit status. */
-    Result run(int status, String command, String... input) {
+    public Result run(int status, String command, String... input) {
         return run(status, command, List.of(), input);
     }
 
     /** Adds a path, which may have spaces. */
-    Result run(int status, String command, Path location) {
+    public Result run(int status, String command, Path location) {
         return run(status, command, List.of(location.toString()));
     }
 
@@ -61,7 +61,7 @@ record Shell(Map<String, Object> client) {
     }
 
     /** Returns every part of each committed record but its topic, as sorted lines of JSON. */
-    List<String> records(String topic) {
+    public List<String> records(String topic) {
         return run(0, "consume --json --until end -Xfetch.max.wait.ms=10 " + topic)
                 .out
                 .lines()
@@ -70,7 +70,7 @@ record Shell(Map<String, Object> client) {
                 .toList();
     }
 
-    List<String> values(String topic) {
+    public List<String> values(String topic) {
         return records(topic).stream()
                 .map(line -> line.replaceFirst(".*?\"value\":\"?([^\",]*).*", "$1"))
                 .toList();

@@ -1,0 +1,40 @@
+package io.tidemark.cli.mirror;
+
+import io.tidemark.cli.common.Confirmation;
+import io.tidemark.cli.common.Table;
+import io.tidemark.mirror.MirrorHandle;
+import io.tidemark.mirror.Seal;
+import io.tidemark.model.metadata.Mirror;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Runs {@code tidemark mirror finish}. */
+@Command(
+        name = "finish",
+        description =
+                "Removes a mirror that has switched or has no topic. The topics stay, and so does the source's fence.")
+final class FinishMirror extends MirrorCommand {
+    @Mixin
+    private Confirmation confirmation;
+
+    @Override
+    void run(MirrorHandle local) throws IOException {
+        Mirror mirror = local.mirror();
+        List<String> doubts = new ArrayList<>(
+                mirror.phase().switched() ? patience.get(local::status).obstacles() : List.of());
+        if (mirror.phase() == Mirror.Phase.FORCED
+                || (mirror.phase().switched() && mirror.fence().equals(Seal.NOTE))) {
+            doubts.add("Unless the old source has rejoined, it cannot do so after this.");
+        }
+        if (!doubts.isEmpty()) {
+            confirmation.require(terminal, doubts);
+        }
+        local.finish();
+        print(
+                Table.object("mirror", name),
+                List.of("the mirror " + name + " is finished; the brokers no longer need " + name + ".properties"));
+    }
+}

@@ -1,0 +1,200 @@
+package io.tidemark.cli.mirror;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.mirror.Fence;
+import io.tidemark.mirror.Leaders;
+import io.tidemark.mirror.Patience;
+import io.tidemark.mirror.Site;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Fences a source that cannot seal its topics (M28). A topic that has ACLs gets one more, which denies Write to everyone.
+ * Any other topic gets a size limit that only markers fit: its first ACL could lock its readers out.
+ */
+record KafkaFence(LiveSite source) implements Fence {
+    private static final String LIMIT = TopicConfig.MAX_MESSAGE_BYTES_CONFIG;
+
+    /** With a lower limit, open transactions could not end. */
+    private static final String MARKER_BYTES = "78";
+
+    /** Kafka's controller refuses requests with very many changes. */
+    private static final int PER_REQUEST = 2_000;
+
+    /**
+     * The state of the source before the fence.
+     *
+     * @param limits the topics that get the limit, each with its own earlier value or an empty text
+     * @param denied the topics that had the denying ACL already, and keep it
+     */
+    record Note(Map<String, String> limits, Set<String> denied) {
+        static Note of(Mirror mirror) throws IOException {
+            return OwnCalls.JSON.readValue(mirror.fence(), Note.class);
+        }
+
+        List<AclBinding> acls(List<MirrorView.Topic> topics) {
+            return topics.stream()
+                    .map(MirrorView.Topic::name)
+                    .filter(name -> !limits.containsKey(name) && !denied.contains(name))
+                    .map(KafkaFence::denial)
+                    .toList();
+        }
+    }
+
+    private static AclBinding denial(String topic) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry("User:*", "*", AclOperation.WRITE, AclPermissionType.DENY));
+    }
+
+    @Override
+    public String plan(List<MirrorView.Topic> topics) throws IOException {
+        Set<AclBinding> acls = source.acls().orElse(Set.of());
+        List<ResourcePattern> patterns =
+                acls.stream().map(AclBinding::pattern).distinct().toList();
+        List<String> names = topics.stream().map(MirrorView.Topic::name).toList();
+        List<String> open = names.stream()
+                .filter(name -> patterns.stream()
+                        .noneMatch(new ResourcePatternFilter(ResourceType.TOPIC, name, PatternType.MATCH)::matches))
+                .toList();
+        Map<String, String> limits = Maps.transformValues(
+                source.settings(open),
+                all -> all.get(LIMIT).source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                        ? all.get(LIMIT).value()
+                        : "");
+        return OwnCalls.JSON.writeValueAsString(new Note(
+                limits,
+                names.stream().filter(name -> acls.contains(denial(name))).collect(Collectors.toSet())));
+    }
+
+    @Override
+    public void raise(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
+        Note note = Note.of(mirror);
+        for (List<AclBinding> some : Lists.partition(note.acls(topics), PER_REQUEST)) {
+            source.await(source.admin().createAcls(some).all());
+        }
+        setLimits(Maps.transformValues(note.limits(), old -> MARKER_BYTES));
+    }
+
+    @Override
+    public boolean shown(Mirror mirror, List<MirrorView.Topic> topics, Map<String, Site.Layout> layout)
+            throws IOException {
+        Note note = Note.of(mirror);
+        return source.liveBrokers().stream()
+                .allMatch(broker -> denialsAt(broker, note.acls(topics)).size()
+                                == note.acls(topics).size()
+                        && limitedAt(broker, note).size() == note.limits().size());
+    }
+
+    /** Returns only when no broker shows the fence, since the driver would copy it from there. */
+    @Override
+    public void lift(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
+        Note note = Note.of(mirror);
+        AuthorizationException refusal = null;
+        try {
+            for (List<AclBinding> some : Lists.partition(note.acls(topics), PER_REQUEST)) {
+                source.await(source.admin()
+                        .deleteAcls(Lists.transform(some, AclBinding::toFilter))
+                        .all());
+            }
+            setLimits(Maps.filterKeys(note.limits(), source.topics()::containsKey));
+        } catch (AuthorizationException e) {
+            // A user without the rights has raised no fence either, unless a broker shows one.
+            refusal = e;
+        }
+        for (int broker : source.liveBrokers()) {
+            if (!denialsAt(broker, note.acls(topics)).isEmpty()
+                    || limitedAt(broker, note).stream()
+                            .anyMatch(topic -> !note.limits().get(topic).equals(MARKER_BYTES))) {
+                throw refusal != null
+                        ? refusal
+                        : new Patience.NotYet("broker " + broker + " of the source still shows the fence");
+            }
+        }
+    }
+
+    @Override
+    public boolean leaks() {
+        return true;
+    }
+
+    private void setLimits(Map<String, String> limits) {
+        for (List<String> some : Iterables.partition(limits.keySet(), PER_REQUEST)) {
+            Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
+            some.forEach(topic -> changes.put(
+                    new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                    List.of(new AlterConfigOp(
+                            new ConfigEntry(LIMIT, limits.get(topic)),
+                            limits.get(topic).isEmpty() ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET))));
+            source.await(source.admin().incrementalAlterConfigs(changes).all());
+        }
+    }
+
+    /** Returns those of the denying ACLs that the broker has. */
+    private Set<AclBinding> denialsAt(int broker, List<AclBinding> denials) {
+        if (denials.isEmpty()) {
+            return Set.of();
+        }
+        var filter = new AclBindingFilter(
+                ResourcePatternFilter.ANY, denials.get(0).entry().toFilter());
+        var response = (DescribeAclsResponse) source.ask(broker, new DescribeAclsRequest.Builder(filter));
+        Leaders.check("the source's ACLs", response.data().errorCode());
+        return Sets.intersection(Set.copyOf(denials), Set.copyOf(DescribeAclsResponse.aclBindings(response.acls())));
+    }
+
+    /** Returns those of the note's topics that have the limit at the broker. */
+    private List<String> limitedAt(int broker, Note note) {
+        var request = new DescribeConfigsRequestData();
+        note.limits()
+                .keySet()
+                .forEach(topic -> request.resources()
+                        .add(new DescribeConfigsRequestData.DescribeConfigsResource()
+                                .setResourceType(ConfigResource.Type.TOPIC.id())
+                                .setResourceName(topic)
+                                .setConfigurationKeys(List.of(LIMIT))));
+        List<String> limited = new ArrayList<>();
+        for (var topic : ((DescribeConfigsResponse) source.ask(broker, new DescribeConfigsRequest.Builder(request)))
+                .data()
+                .results()) {
+            if (topic.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
+                Leaders.check("the settings of " + topic.resourceName(), topic.errorCode());
+            }
+            if (topic.configs().stream().anyMatch(entry -> MARKER_BYTES.equals(entry.value()))) {
+                limited.add(topic.resourceName());
+            }
+        }
+        return limited;
+    }
+}

@@ -1,0 +1,69 @@
+package io.tidemark.cli.mirror;
+
+import io.tidemark.backup.upkeep.LocalHost;
+import io.tidemark.cli.common.ClientCommand;
+import io.tidemark.cli.common.Cluster;
+import io.tidemark.cli.common.Failure;
+import io.tidemark.cli.common.Text;
+import io.tidemark.mirror.MirrorHandle;
+import io.tidemark.mirror.Patience;
+import io.tidemark.model.metadata.Mirror;
+import java.io.IOException;
+import java.io.PrintStream;
+import picocli.CommandLine.Parameters;
+
+/** The base class of the commands for one mirror. It takes the name, and reads the mirror in the cluster that holds it. */
+abstract class MirrorCommand extends ClientCommand {
+    static final String FROM = "properties of a Kafka client that may read the other cluster; else the brokers' file";
+    static final String ADMIN = "properties of a Kafka client that may change the source's ACLs and settings";
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "the mirror")
+    String name;
+
+    /** The cluster that holds the mirror. */
+    LiveSite site;
+
+    Patience patience;
+
+    abstract void run(MirrorHandle local) throws IOException;
+
+    @Override
+    protected final void run(Cluster cluster) throws IOException {
+        try (LocalHost host = new LocalHost();
+                LiveSite opened = new LiveSite(cluster)) {
+            site = opened;
+            patience = new Patience(host, cluster.timeout.toMillis());
+            run(new MirrorHandle(site, name, patience));
+        }
+    }
+
+    @Override
+    protected void checkUsage() {
+        checkName(name);
+    }
+
+    static void checkName(String name) {
+        if (name != null && Mirror.nameProblem(name) != null) {
+            throw Failure.ofUsage(Mirror.nameProblem(name));
+        }
+    }
+
+    LiveSite connect(ClientFile file) {
+        return file.connect(site.cluster.timeout, terminal);
+    }
+
+    /** Prints a line at once, so that it is seen even if the command is killed. */
+    void report(String line) {
+        PrintStream stream = json ? terminal.err() : terminal.out();
+        stream.println(Text.printable(line));
+        stream.flush();
+    }
+
+    /** A topic that left the mirror while a fence stands would stay fenced at the source. */
+    static void requireNoFence(Mirror mirror) {
+        if (!mirror.fence().isEmpty()) {
+            throw new Failure(
+                    "the mirror " + mirror.name() + " has fenced its source; run 'tidemark mirror undo' first");
+        }
+    }
+}

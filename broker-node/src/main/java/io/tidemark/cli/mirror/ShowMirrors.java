@@ -1,0 +1,139 @@
+package io.tidemark.cli.mirror;
+
+import static io.tidemark.mirror.Patience.expect;
+import static io.tidemark.mirror.Patience.expectNone;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.backup.upkeep.LocalHost;
+import io.tidemark.cli.common.ClientCommand;
+import io.tidemark.cli.common.Cluster;
+import io.tidemark.cli.common.Failure;
+import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.cli.common.Table;
+import io.tidemark.cli.common.Text;
+import io.tidemark.mirror.MirrorHandle;
+import io.tidemark.mirror.Patience;
+import io.tidemark.model.Quantities;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.Mirror.Phase;
+import io.tidemark.model.metadata.MirrorProgress;
+import io.tidemark.model.metadata.MirrorStatus;
+import io.tidemark.model.metadata.MirrorView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Runs {@code tidemark mirror status}. */
+@Command(name = "status", description = "Shows how far the mirrors are. Exits with 1 if something is in the way.")
+final class ShowMirrors extends ClientCommand {
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "only this mirror, with its topics")
+    private String name;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            description = "first waits until the copy has all that the source has now")
+    private int waitSeconds;
+
+    @Override
+    protected void checkUsage() {
+        MirrorCommand.checkName(name);
+        if (waitSeconds < 0 || (waitSeconds > 0 && name == null)) {
+            throw Failure.ofUsage("--wait needs a positive number of seconds, and the name of a mirror");
+        }
+    }
+
+    @Override
+    protected void run(Cluster cluster) throws IOException {
+        try (LocalHost host = new LocalHost();
+                LiveSite site = new LiveSite(cluster)) {
+            if (name == null) {
+                show(List.of(site.read(MirrorStatus.RESOURCE, MirrorStatus[].class)), site.view());
+                return;
+            }
+            Patience patience = new Patience(host, cluster.timeout.toMillis());
+            MirrorHandle local = new MirrorHandle(site, name, patience);
+            boolean waits = local.mirror().phase().fetches() && waitSeconds > 0;
+            show(
+                    List.of(
+                            waits
+                                    ? awaitCaughtUp(local, new Patience(host, waitSeconds * 1_000L))
+                                    : patience.get(local::status)),
+                    local.view());
+        }
+    }
+
+    private static MirrorStatus awaitCaughtUp(MirrorHandle local, Patience limit) throws IOException {
+        long beganMs = limit.host().nowMs();
+        local.sync(limit);
+        return limit.since(beganMs).get(() -> {
+            MirrorStatus status = local.status();
+            expectNone(status.obstacles());
+            expect(status.caughtUp(), "the copy is " + Text.count(status.recordsBehind(), "record") + " behind");
+            return status;
+        });
+    }
+
+    private void show(List<MirrorStatus> all, MirrorView view) {
+        List<Object> objects = new ArrayList<>();
+        List<String> lines = new ArrayList<>(all.isEmpty() ? List.of("this cluster has no mirror") : List.of());
+        boolean hindered = false;
+        for (MirrorStatus status : all) {
+            String phase = status.phase().name().toLowerCase(Locale.ROOT);
+            List<String> obstacles = new ArrayList<>(status.obstacles());
+            Mirror mirror = view.named(status.name());
+            if (mirror != null
+                    && (mirror.phase() == Phase.UNDOING
+                            || (mirror.phase().fetches() && !mirror.fence().isEmpty()))) {
+                obstacles.add(
+                        "a switch or undo is under way, so both clusters may refuse writes; if its command has ended, repeat it");
+            }
+            hindered |= !obstacles.isEmpty();
+            ObjectNode object = OwnCalls.JSON.valueToTree(status);
+            objects.add(
+                    OwnCalls.JSON.convertValue(object.put("phase", phase).putPOJO("obstacles", obstacles), Map.class));
+            if (name != null && !status.partitions().isEmpty()) {
+                lines.addAll(topics(status).lines());
+            }
+            lines.add(status.name() + ": " + phase + ", " + Text.count(status.topicCount(), "topic") + ", "
+                    + Text.count(status.partitionCount(), "partition")
+                    + (status.phase().fetches()
+                            ? (status.caughtUp() ? ", caught up, " : ", not caught up, ")
+                                    + Text.count(status.recordsBehind(), "record") + " behind"
+                            : ""));
+            obstacles.forEach(line -> lines.add("  in the way: " + line));
+            status.notes().forEach(line -> lines.add("  note: " + line));
+        }
+        print(name == null ? objects : objects.get(0), lines);
+        if (hindered) {
+            throw new Failure(Failure.SILENT);
+        }
+    }
+
+    private static Table topics(MirrorStatus status) {
+        Table table = new Table("topic", "mode", "partitions", "behind", "delay", "stopped");
+        new TreeMap<>(status.partitions().stream().collect(Collectors.groupingBy(MirrorProgress::topic)))
+                .forEach((topic, rows) -> table.row(
+                        topic,
+                        rows.get(0).mode().name().toLowerCase(Locale.ROOT),
+                        rows.size(),
+                        rows.stream().mapToLong(MirrorProgress::behind).sum(),
+                        Quantities.time(rows.stream()
+                                .mapToLong(row ->
+                                        row.source() == null ? -1 : row.source().delayMs())
+                                .max()
+                                .orElseThrow()),
+                        MirrorStatus.some(rows.stream()
+                                .filter(MirrorProgress::stopped)
+                                .map(row -> String.valueOf(row.partition()))
+                                .toList())));
+        return table;
+    }
+}

@@ -1,0 +1,240 @@
+package io.tidemark.cli.mirror;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.common.primitives.Longs;
+import io.tidemark.backup.client.Meter;
+import io.tidemark.cli.common.Failure;
+import io.tidemark.cli.common.Progress;
+import io.tidemark.cli.common.Table;
+import io.tidemark.cli.common.Text;
+import io.tidemark.mirror.Leaders;
+import io.tidemark.mirror.MirrorException;
+import io.tidemark.mirror.MirrorHandle;
+import io.tidemark.mirror.Site;
+import io.tidemark.mirror.verify.Comparison;
+import io.tidemark.mirror.verify.LogReader;
+import io.tidemark.mirror.verify.PartitionComparison;
+import io.tidemark.model.metadata.Acl;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorScope;
+import io.tidemark.model.metadata.MirrorView;
+import io.tidemark.model.metadata.Protection;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBinding;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Runs {@code tidemark mirror verify} (M32). The source may be in use: the command notes where it stands, waits for the copy,
+ * and compares up to there. After a switch it compares only the records, up to the forks.
+ */
+@Command(
+        name = "verify",
+        description =
+                "Reads both clusters, and compares records, settings, ACLs and group offsets. Exits with 1 if they differ.")
+final class VerifyMirror extends MirrorCommand {
+    @Option(names = "--from", paramLabel = "FILE", description = FROM)
+    private Path from;
+
+    private final List<String> differences = new ArrayList<>();
+    private Mirror mirror;
+    private LiveSite source;
+
+    @Override
+    void run(MirrorHandle local) throws IOException {
+        mirror = local.mirror();
+        Meter meter = new Meter(patience.host()::nowMs);
+        List<PartitionComparison> logs;
+        try (LiveSite opened = connect(ClientFile.orOfBrokers(from, site, name));
+                Progress progress = site.cluster.progress(meter::text)) {
+            source = opened;
+            local.requireSource(source);
+            meter.begin("waiting for the copy", 0);
+            logs = compareAllButRecords(local);
+            meter.begin("comparing", 0);
+            new Comparison(reader(source), reader(site), patience, meter).run(logs);
+        }
+        logs.forEach(log -> log.difference().ifPresent(differences::add));
+        long records = logs.stream().mapToLong(PartitionComparison::records).sum();
+        List<String> lines = new ArrayList<>(differences);
+        lines.add("compared " + Text.count(records, "record") + " in " + Text.count(logs.size(), "partition") + ": "
+                + (differences.isEmpty()
+                        ? "the copy equals the source"
+                        : Text.count(differences.size(), "difference")));
+        print(
+                Table.object(
+                        "equal",
+                        differences.isEmpty(),
+                        "partitions",
+                        logs.size(),
+                        "records",
+                        records,
+                        "differences",
+                        differences),
+                lines);
+        if (!differences.isEmpty()) {
+            throw new Failure(Failure.SILENT);
+        }
+    }
+
+    /** Returns the ranges whose records remain to be compared. */
+    private List<PartitionComparison> compareAllButRecords(MirrorHandle local) throws IOException {
+        Map<String, Site.Layout> originals = patience.get(source::topics);
+        Map<Site.Reader, Long> groupsBefore = patience.get(source::groupOffsets);
+        List<String> busyGroups = List.of();
+        if (mirror.phase().fetches()) {
+            try {
+                busyGroups = local.sync(patience).busyGroups();
+            } catch (MirrorException e) {
+                differences.add(e.getMessage());
+            }
+            differences.addAll(patience.get(local::status).obstacles());
+        }
+        patience.until(local::refresh);
+        Map<String, MirrorView.Topic> topics = compareTopics(originals, local.topics());
+        List<TopicPartition> partitions = Leaders.partitionsOf(List.copyOf(topics.values())).stream()
+                .filter(one ->
+                        one.partition() < originals.get(one.topic()).leaders().size())
+                .toList();
+        Map<String, Config> theirs = source.settings(topics.keySet());
+        Map<String, Config> ours = site.settings(topics.keySet());
+        // Offsets only grow, so a correct copy is never ahead of a source that is asked later.
+        Map<TopicPartition, Long> ourStarts = offsets(site, partitions, OffsetSpec.earliest());
+        Map<TopicPartition, Long> ourEnds = offsets(site, partitions, OffsetSpec.latest());
+        Map<TopicPartition, Long> theirStarts = offsets(source, partitions, OffsetSpec.earliest());
+        Map<TopicPartition, Long> theirEnds = offsets(source, partitions, OffsetSpec.latest());
+        if (mirror.copiesSettings()) {
+            theirs.forEach((topic, config) -> compareSettings(topic, config, ours.get(topic)));
+            compareAcls();
+            compareGroups(groupsBefore, Set.copyOf(busyGroups), ourEnds);
+        }
+        List<PartitionComparison> logs = new ArrayList<>();
+        for (TopicPartition one : partitions) {
+            long end = Iterables.get(topics.get(one.topic()).forks(), one.partition(), ourEnds.get(one));
+            if (mirror.phase().switched() ? end != theirEnds.get(one) : end > theirEnds.get(one)) {
+                differences.add(one + ": the copied records end at offset " + end + ", and the source's at "
+                        + theirEnds.get(one));
+            }
+            if (mirror.phase().fetches()
+                    && ourStarts.get(one) > theirStarts.get(one)
+                    && !Protection.isIn(values(ours.get(one.topic())))) {
+                differences.add(one + ": the copy starts at offset " + ourStarts.get(one) + ", and the source at "
+                        + theirStarts.get(one));
+            }
+            logs.add(new PartitionComparison(
+                    one,
+                    Math.max(ourStarts.get(one), theirStarts.get(one)),
+                    Math.min(end, theirEnds.get(one)),
+                    LiveSite.isCompacted(theirs.get(one.topic())) || LiveSite.isCompacted(ours.get(one.topic()))));
+        }
+        return logs;
+    }
+
+    /** Returns the copies whose source topics exist. */
+    private Map<String, MirrorView.Topic> compareTopics(
+            Map<String, Site.Layout> originals, List<MirrorView.Topic> copies) {
+        Map<String, MirrorView.Topic> paired = new TreeMap<>();
+        for (MirrorView.Topic copy : copies) {
+            Site.Layout original = originals.get(copy.name());
+            if (original != null && original.id().equals(copy.sourceId())) {
+                paired.put(copy.name(), copy);
+            } else {
+                differences.add(copy.name() + ": the source does not have the topic that was copied");
+            }
+        }
+        originals.forEach((topic, original) -> {
+            int copied =
+                    paired.containsKey(topic) ? paired.get(topic).leaderEpochs().size() : 0;
+            if (mirror.matches(topic) && copied < original.leaders().size()) {
+                differences.add(topic + ": the copy has " + copied + " of "
+                        + Text.count(original.leaders().size(), "partition"));
+            }
+        });
+        return paired;
+    }
+
+    private void compareSettings(String topic, Config theirs, Config ours) {
+        Map<String, String> own = values(ours);
+        Maps.difference(values(theirs), own).entriesDiffering().forEach((key, both) -> {
+            // Kafka shows "no limit" as various negative numbers.
+            boolean unlimited = key.startsWith("retention.")
+                    && both.leftValue().startsWith("-")
+                    && both.rightValue().startsWith("-");
+            if (!unlimited && !mirror.settings().isLocal(key, own)) {
+                differences.add(topic + ": " + key + " is " + both.rightValue() + ", and " + both.leftValue()
+                        + " at the source");
+            }
+        });
+    }
+
+    private static Map<String, String> values(Config config) {
+        return config.entries().stream()
+                .filter(entry -> entry.value() != null)
+                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+    }
+
+    /** This cluster may have further ACLs of its own. */
+    private void compareAcls() {
+        if (!mirror.settings().acls()) {
+            return;
+        }
+        for (AclBinding acl :
+                Sets.difference(source.acls().orElse(Set.of()), site.acls().orElse(Set.of()))) {
+            Acl missing = new Acl(
+                    acl.pattern().resourceType().code(),
+                    acl.pattern().name(),
+                    acl.pattern().patternType().code(),
+                    acl.entry().principal(),
+                    acl.entry().host(),
+                    acl.entry().operation().code(),
+                    acl.entry().permissionType().code());
+            if (MirrorScope.copiesAcl(missing, mirror::matches)) {
+                differences.add("the copy lacks the ACL " + missing);
+            }
+        }
+    }
+
+    /** A copied offset lies between the source's earlier and later one, but not beyond the log. */
+    private void compareGroups(Map<Site.Reader, Long> before, Set<String> busy, Map<TopicPartition, Long> ends)
+            throws IOException {
+        Map<Site.Reader, Long> copied = patience.get(site::groupOffsets);
+        patience.get(source::groupOffsets).forEach((reader, later) -> {
+            Long earlier = before.get(reader);
+            Long here = copied.get(reader);
+            if (earlier != null
+                    && ends.containsKey(reader.partition())
+                    && !busy.contains(reader.group())
+                    && (here == null
+                            || here < Longs.min(earlier, later, ends.get(reader.partition()))
+                            || here > Math.max(earlier, later))) {
+                differences.add(reader.partition() + ": the group " + reader.group() + " has "
+                        + (here == null ? "no offset" : "the offset " + here) + ", and " + later + " at the source");
+            }
+        });
+    }
+
+    private static Map<TopicPartition, Long> offsets(LiveSite side, List<TopicPartition> partitions, OffsetSpec which) {
+        return side.cluster.offsets(partitions, which, IsolationLevel.READ_COMMITTED);
+    }
+
+    private static LogReader reader(LiveSite side) {
+        return new LogReader(
+                side,
+                partition ->
+                        offsets(side, List.of(partition), OffsetSpec.earliest()).get(partition));
+    }
+}

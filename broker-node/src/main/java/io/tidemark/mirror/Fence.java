@@ -1,0 +1,26 @@
+package io.tidemark.mirror;
+
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorView;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps producers out of the source's topics during and after a planned switch. Every call can be repeated, also by a
+ * later run of the tool. The topics are given as their copies.
+ */
+public interface Fence {
+    /** Changes nothing, and returns what {@link #lift} must know. That text becomes {@link Mirror#fence}, and is not empty. */
+    String plan(List<MirrorView.Topic> topics) throws IOException;
+
+    void raise(Mirror mirror, List<MirrorView.Topic> topics) throws IOException;
+
+    /** True if the fence holds at every leader of this layout of the source. */
+    boolean shown(Mirror mirror, List<MirrorView.Topic> topics, Map<String, Site.Layout> layout) throws IOException;
+
+    void lift(Mirror mirror, List<MirrorView.Topic> topics) throws IOException;
+
+    /** True if some records can pass (M29). */
+    boolean leaks();
+}

@@ -1,0 +1,63 @@
+package io.tidemark.mirror;
+
+import com.google.common.collect.Maps;
+import io.tidemark.model.metadata.CopyState;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.MirrorView;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Fences a Tidemark by sealing its topics (M27). The orders carry the mirror's version, so a late one changes nothing.
+ *
+ * @param by the id of the cluster that has the mirror
+ */
+public record Seal(Site source, String by) implements Fence {
+    /** The {@link Mirror#fence} of a sealed source. */
+    public static final String NOTE = "sealed";
+
+    @Override
+    public String plan(List<MirrorView.Topic> topics) {
+        return NOTE;
+    }
+
+    @Override
+    public void raise(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
+        order(mirror, topics, true);
+    }
+
+    @Override
+    public void lift(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
+        order(mirror, topics, false);
+    }
+
+    private void order(Mirror mirror, List<MirrorView.Topic> topics, boolean sealed) throws IOException {
+        source.give(new MirrorOrder.Seal(
+                by,
+                mirror.version(),
+                topics.stream().map(MirrorView.Topic::sourceId).toList(),
+                sealed));
+    }
+
+    /** A leader has one mode for life (M1), so a leader that answers in one of these epochs is sealed. */
+    @Override
+    public boolean shown(Mirror mirror, List<MirrorView.Topic> topics, Map<String, Site.Layout> layout)
+            throws IOException {
+        Map<String, MirrorView.Topic> originals = Maps.uniqueIndex(source.view().topics(), MirrorView.Topic::id);
+        return topics.stream()
+                .map(topic -> originals.get(topic.sourceId()))
+                .allMatch(original -> original != null
+                        && original.mode() == CopyState.Mode.SEALED
+                        && original.sealedBy().equals(by)
+                        && original.sealVersion() >= mirror.version()
+                        && layout.containsKey(original.name())
+                        && layout.get(original.name()).leaderEpochs().equals(original.leaderEpochs()));
+    }
+
+    @Override
+    public boolean leaks() {
+        return false;
+    }
+}

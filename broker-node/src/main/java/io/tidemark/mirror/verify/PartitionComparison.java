@@ -1,0 +1,192 @@
+package io.tidemark.mirror.verify;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.common.hash.Hashing;
+import io.tidemark.model.Quantities;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/**
+ * Compares one partition of a copy with its source, from the batches that the caller fetches at {@link #offset}. It has no I/O.
+ *
+ * <p>Batches with equal offsets, epochs and checksums are equal. Others may be converted or trimmed, so their records are
+ * compared. Each cluster compacts by itself, so a compacted partition may lack any record but the last one of a key.
+ */
+public final class PartitionComparison {
+    /** The offset of a key that has no value. */
+    private static final long NONE = -1;
+
+    /** A record with the batch that holds it. */
+    private record Held(Record record, RecordBatch batch) {
+        boolean matches(Held copy) {
+            boolean converted = batch.magic() < RecordBatch.MAGIC_VALUE_V2;
+            return new SimpleRecord(record).equals(new SimpleRecord(copy.record))
+                    && (converted
+                            || (sameEpoch(batch, copy.batch)
+                                    && batch.producerId() == copy.batch.producerId()
+                                    && record.sequence() == copy.record.sequence()));
+        }
+    }
+
+    final TopicPartition partition;
+    final long end;
+    private final boolean compacted;
+
+    /** By the hash of a key, the offset of its last value in the source and in the copy. Only for a compacted partition. */
+    private Map<Long, long[]> lastValues = new HashMap<>();
+
+    private long offset;
+    private long records;
+
+    /** The first difference, or null. */
+    private String difference;
+
+    /** Both logs must be stable up to {@code end}. */
+    public PartitionComparison(TopicPartition partition, long start, long end, boolean compacted) {
+        this.partition = partition;
+        this.offset = start;
+        this.end = end;
+        this.compacted = compacted;
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    /** Returns the number of the copy's records that were compared, without markers. */
+    public long records() {
+        return records;
+    }
+
+    int keys() {
+        return lastValues.size();
+    }
+
+    boolean isRead() {
+        return offset >= end || difference != null;
+    }
+
+    /** Goes on at a log start that has passed the comparison. */
+    void skipTo(long start) {
+        if (start > offset) {
+            offset = start;
+            lastValues.clear();
+        }
+    }
+
+    void compare(Stretch source, Stretch copy) {
+        long until = Math.min(end, Math.min(source.reached(), copy.reached()));
+        NavigableMap<Long, RecordBatch> ofSource = batches(source, until, "the source");
+        NavigableMap<Long, RecordBatch> ofCopy = batches(copy, until, "the copy");
+        if (difference != null) {
+            return;
+        }
+        if (compacted) {
+            noteValues(source, ofSource.values(), until, 0);
+            noteValues(copy, ofCopy.values(), until, 1);
+        }
+        for (RecordBatch batch : List.copyOf(ofCopy.values())) {
+            RecordBatch original = ofSource.get(batch.lastOffset());
+            if (original != null
+                    && batch.baseOffset() >= offset
+                    && batch.lastOffset() < until
+                    && original.checksum() == batch.checksum()
+                    && sameEpoch(original, batch)) {
+                ofSource.remove(batch.lastOffset());
+                ofCopy.remove(batch.lastOffset());
+                records += batch.isControlBatch() ? 0 : batch.countOrNull();
+            }
+        }
+        compareRecords(unpack(ofSource.values(), until), unpack(ofCopy.values(), until));
+        offset = until;
+        if (isRead()) {
+            lastValues = new HashMap<>(Maps.filterValues(lastValues, last -> difference == null && last[0] != last[1]));
+        }
+    }
+
+    /** A copy stamps an epoch into a batch that has none. */
+    private static boolean sameEpoch(RecordBatch original, RecordBatch copy) {
+        return original.partitionLeaderEpoch() < 0 || original.partitionLeaderEpoch() == copy.partitionLeaderEpoch();
+    }
+
+    /** Returns the batches that begin below the offset, by their last offsets. */
+    private NavigableMap<Long, RecordBatch> batches(Stretch stretch, long until, String side) {
+        NavigableMap<Long, RecordBatch> batches = new TreeMap<>();
+        for (RecordBatch batch : stretch.batches()) {
+            if (!batch.isValid()) {
+                difference = side + " has a damaged batch at offset " + batch.lastOffset();
+            } else if (batch.baseOffset() < until) {
+                batches.put(batch.lastOffset(), batch);
+            }
+        }
+        return batches;
+    }
+
+    private NavigableMap<Long, Held> unpack(Collection<RecordBatch> batches, long until) {
+        NavigableMap<Long, Held> all = new TreeMap<>();
+        batches.forEach(batch -> batch.forEach(record -> all.put(record.offset(), new Held(record, batch))));
+        return all.subMap(offset, true, until, false);
+    }
+
+    private void compareRecords(Map<Long, Held> source, Map<Long, Held> copy) {
+        for (long at : new TreeSet<>(Sets.union(source.keySet(), copy.keySet()))) {
+            Held original = source.get(at);
+            Held copied = copy.get(at);
+            boolean both = original != null && copied != null;
+            if (both ? !original.matches(copied) : !compacted) {
+                difference = (both
+                                ? "the records differ"
+                                : copied == null ? "the copy lacks the record" : "the source lacks the record")
+                        + " at offset " + at;
+                return;
+            }
+            records += copied == null || copied.batch().isControlBatch() ? 0 : 1;
+        }
+    }
+
+    private void noteValues(Stretch stretch, Collection<RecordBatch> batches, long until, int side) {
+        for (Record record : Iterables.concat(Iterables.filter(batches, stretch::delivers))) {
+            if (record.hasKey() && record.offset() >= offset && record.offset() < until) {
+                lastValues.computeIfAbsent(hash(record), key -> new long[] {NONE, NONE})[side] =
+                        record.hasValue() ? record.offset() : NONE;
+            }
+        }
+    }
+
+    /** Takes records from beyond {@link #end}. For their keys, one side may already have removed the value that was compared. */
+    void excuse(Stretch later) {
+        for (Record record : Iterables.concat(Iterables.filter(later.batches(), later::delivers))) {
+            if (record.hasKey() && record.offset() >= end) {
+                lastValues.remove(hash(record));
+            }
+        }
+    }
+
+    private static long hash(Record record) {
+        return Hashing.murmur3_128().hashBytes(record.key()).asLong();
+    }
+
+    /** Returns the first difference, once the partition is read. */
+    public Optional<String> difference() {
+        return Optional.ofNullable(difference)
+                .or(() -> lastValues.values().stream()
+                        .min(Comparator.comparingLong(last -> Math.max(last[0], last[1])))
+                        .map(last -> "the last value differs for " + Quantities.count(keys(), "key")
+                                + ", first for that of offset " + Math.max(last[0], last[1])
+                                + (last[0] > last[1] ? " in the source" : " in the copy")))
+                .map(text -> partition + ": " + text);
+    }
+}

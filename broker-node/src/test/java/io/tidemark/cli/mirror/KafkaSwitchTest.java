@@ -1,0 +1,101 @@
+package io.tidemark.cli.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.restore.LoginCluster;
+import io.tidemark.backup.restore.Shell;
+import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.drill.run.SourceKafka;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Switches away from a real Kafka, with each of the two fences of M28. */
+@Tag("long")
+class KafkaSwitchTest {
+    @TempDir
+    Path root;
+
+    @ParameterizedTest
+    @CsvSource({"2.8,false", "4.4,true"})
+    void fenceRefusesWritesAndLeavesNoTrace(String release, boolean secure) throws Exception {
+        try (var kafka = new SourceKafka(release, 1, secure, root.resolve("kafka"));
+                var cluster = LoginCluster.start(root.resolve("copy"), 1, LoginCluster.ONE_BROKER)) {
+            kafka.up(settings -> {});
+            Shell admin = new Shell(Map.copyOf(kafka.client("admin")));
+            Shell app = new Shell(Map.copyOf(kafka.client("app")));
+            Shell copy = Shell.of(cluster);
+            admin.run(0, "topic create orders --partitions 1 --config max.message.bytes=500000");
+            admin.run(0, "topic create prices --partitions 3 --config cleanup.policy=compact");
+            app.run(0, "produce orders", "a", "b");
+            app.run(0, "consume orders --group billing --until end");
+            List<Object> before = settingsAndAcls(admin, secure);
+            copy.run(0, "mirror start old --from", kafka.clientFile("reader"));
+            copy.run(0, "mirror verify old");
+            if (secure) {
+                assertThat(copy.run(1, "mirror switch old --admin", kafka.clientFile("reader"))
+                                .err())
+                        .contains("the source takes writes again");
+            }
+
+            Map<String, Object> settings = new HashMap<>(app.client());
+            settings.put("transactional.id", "open");
+            try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                AtStep write = new AtStep(
+                        2,
+                        () -> assertThat(producer.send(new ProducerRecord<>("orders", "c")))
+                                .succeedsWithin(BrokerCluster.PATIENCE));
+                assertThat(write.run(cluster, "mirror switch old --timeout 10 --admin " + kafka.clientFile("admin")))
+                        .containsPattern("takes writes again: .*transaction");
+                assertThat(settingsAndAcls(admin, secure)).isEqualTo(before);
+                producer.commitTransaction();
+            }
+
+            copy.run(0, "mirror switch old --admin", kafka.clientFile("admin"));
+            app.run(1, "produce orders", "a record that the fence refuses");
+            copy.run(0, "mirror undo old --admin", kafka.clientFile("admin"));
+            assertThat(settingsAndAcls(admin, secure)).isEqualTo(before);
+            app.run(0, "produce orders", "d");
+            copy.run(0, "mirror verify old");
+
+            copy.run(0, "mirror switch old --admin", kafka.clientFile("admin"));
+            copy.run(0, "produce orders", "a record that the copy takes");
+            copy.run(0, "mirror finish old");
+            assertThat(copy.run(0, "consume orders --group billing --until end")
+                            .out()
+                            .lines())
+                    .containsExactly("c", "d", "a record that the copy takes");
+        }
+    }
+
+    private static List<Object> settingsAndAcls(Shell side, boolean secure) throws Exception {
+        try (Admin admin = Admin.create(side.client())) {
+            return List.of(
+                    admin.describeConfigs(Stream.of("orders", "prices")
+                                    .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
+                                    .toList())
+                            .all()
+                            .get(),
+                    secure
+                            ? Set.copyOf(admin.describeAcls(AclBindingFilter.ANY)
+                                    .values()
+                                    .get())
+                            : Set.of());
+        }
+    }
+}
