@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import { get } from "../parts/api.js";
 import { h } from "../parts/dom.js";
 import { Empty, loaded } from "../parts/frame.js";
+import { route } from "../parts/route.js";
 import { ago, count, exactTime } from "../parts/words.js";
 
 const PAGE = 40;
@@ -36,10 +37,10 @@ export function useEvents(filter, anchor, version) {
 
   async function search(direction) {
     const { events, back } = own.data;
-    const older = direction === "back" || events.length === 0;
+    const older = direction === "back" || (events.length === 0 && anchor == null);
     const found = await searchEvents(
       filter,
-      older ? (back ?? "now") : events[0].index + 1,
+      older ? (back ?? "now") : events.length > 0 ? events[0].index + 1 : anchor,
       older ? "back" : "forward",
       PAGE,
       () => !own.gone,
@@ -69,7 +70,13 @@ export function useEvents(filter, anchor, version) {
   return { ...state, extend, retry: () => extend("forward") };
 }
 
-export function Events({ found, chosen, choose }) {
+/** With `moment`, the list begins at that index, and the later events are behind a button. */
+export function Events({ found, chosen, choose, moment = Infinity }) {
+  const { at } = route().query;
+  // A click on an event leaves the list as it is; any other move cuts it anew.
+  const [kept, keep] = useState();
+  const top = kept && kept.at === at ? kept.top : moment;
+  const shown = found.data?.events.filter((event) => event.index <= top);
   const list = useRef();
   useEffect(() => {
     const row = list.current?.querySelector("[aria-current=true]");
@@ -77,7 +84,7 @@ export function Events({ found, chosen, choose }) {
     if (row && (above < 0 || above + row.offsetHeight > list.current.clientHeight)) {
       list.current.scrollTop = row.offsetTop - list.current.clientHeight / 3;
     }
-  }, [chosen, found.data?.events[0]]);
+  }, [chosen, shown?.[0]]);
   const more = (label, direction) =>
     found.data[direction] != null && h("button.quiet.more", { onClick: () => found.extend(direction) }, label);
   return loaded(found, ({ events }) =>
@@ -86,15 +93,21 @@ export function Events({ found, chosen, choose }) {
       : h(
           "div.events",
           { ref: list },
-          more("Newer events", "forward"),
-          events.map((event) =>
+          shown.length < events.length
+            ? h("button.quiet.more", { onClick: () => keep({ at, top: Infinity }) }, "Newer events")
+            : more("Newer events", "forward"),
+          shown.length === 0 && found.data.back == null && h(Empty, { title: "No events until this moment" }),
+          shown.map((event) =>
             h(
               "button.event",
               {
                 key: event.index,
                 class: event.tone,
                 "aria-current": event.index === chosen,
-                onClick: () => choose(event),
+                onClick: () => {
+                  keep({ at: String(event.index), top });
+                  choose(event);
+                },
               },
               h("small", null, h("b", null, exactTime(event.timeMs)), ago(event.timeMs)),
               h("span", null, event.cause),

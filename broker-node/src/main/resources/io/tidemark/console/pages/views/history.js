@@ -153,7 +153,12 @@ function Travel({ filter }) {
       h(
         Card,
         { title: "Events" },
-        h(Events, { found, chosen, choose: (one) => adjust({ at: one.index, offset: null }) }),
+        h(Events, {
+          found,
+          chosen,
+          moment: at == null ? Infinity : index,
+          choose: (one) => adjust({ at: one.index, offset: null }),
+        }),
       ),
     ),
     h(Command, {
