@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
-import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -101,6 +101,10 @@ public final class Browser implements AutoCloseable {
                         .sendKeys(Keys.chord(Keys.CONTROL, "a"), text));
     }
 
+    Browser choose(String field, String value) {
+        return click(By.cssSelector("[name=" + field + "] [value=" + value + "]"));
+    }
+
     Browser press(CharSequence... keys) {
         new Actions(driver).sendKeys(keys).perform();
         return this;
@@ -123,10 +127,36 @@ public final class Browser implements AutoCloseable {
         return this;
     }
 
+    /** Takes the page down to its end, or the window if a dialog is open. */
     void picture(String name) throws IOException {
+        Object area = driver.executeScript("""
+                const dialog = document.querySelector('dialog');
+                const height = dialog ? innerHeight : Math.min(3000, document.documentElement.scrollHeight);
+                return {x: 0, y: dialog ? scrollY : 0, width: innerWidth, height, scale: 1}
+                """);
+        Map<String, Object> taken = driver.executeCdpCommand(
+                "Page.captureScreenshot",
+                Map.of("clip", area, "captureBeyondViewport", true, "optimizeForSpeed", true));
         Files.write(
                 Files.createDirectories(Path.of("target", "console")).resolve(name + ".png"),
-                driver.getScreenshotAs(OutputType.BYTES));
+                Base64.getDecoder().decode((String) taken.get("data")));
+    }
+
+    /** Checks that nothing is cut off on a phone or a desktop, and leaves a picture of each; by default in both themes. */
+    Browser fits(String name, String... schemes) throws IOException {
+        for (String scheme : schemes.length > 0 ? List.of(schemes) : List.of("dark", "light")) {
+            for (int width : List.of(390, 1280)) {
+                look(width, scheme);
+                picture(name + "-" + scheme + "-" + width);
+                assertThat(
+                                driver.executeScript(
+                                        "return [...document.querySelectorAll('html, dialog, .card, .table')]"
+                                                + ".filter(box => box.scrollWidth > box.clientWidth).map(box => box.innerText.slice(0, 60))"))
+                        .as("cut off in %s at %d pixels", name, width)
+                        .isEqualTo(List.of());
+            }
+        }
+        return this;
     }
 
     /** Returns the errors of scripts and of the content security policy since the last call. */

@@ -124,4 +124,15 @@ class ConsoleGuardsTest {
                                     "\\beval\\b|new Function|document\\.cookie|https?://(?!www.w3.org/2000/svg)"));
         }
     }
+
+    /** The server removes the indentation of each line, which would change such a string. */
+    @Test
+    void noStringOfThePagesSpansLines() throws IOException {
+        try (Stream<Path> files = Files.walk(PAGES)) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .allSatisfy(file -> assertThat(Files.readAllLines(file))
+                            .allMatch(line ->
+                                    line.chars().filter(one -> one == '`').count() % 2 == 0));
+        }
+    }
 }

@@ -85,7 +85,7 @@ class ConsoleInBrowserTest {
         assertThat((Long) browser.driver.executeScript(
                         "return performance.getEntries().reduce((sum, one) => sum + (one.transferSize ?? 0), 0)"))
                 .as("bytes of the first load")
-                .isBetween(30_000L, 150_000L);
+                .isBetween(30_000L, 100_000L);
         browser.click("Topics")
                 .shows("No topics yet")
                 .click("Groups")
@@ -157,16 +157,7 @@ class ConsoleInBrowserTest {
         for (String page : PAGES) {
             String[] parts = page.split("=");
             browser.open(parts[0]).shows(parts[1], "tidemark ");
-            for (int width : List.of(390, 1280)) {
-                browser.look(width, scheme);
-                assertThat(
-                                browser.driver.executeScript(
-                                        "return [...document.querySelectorAll('html, .card, .table')]"
-                                                + ".filter(box => box.scrollWidth > box.clientWidth).map(box => box.innerText.slice(0, 60))"))
-                        .as("cut off in %s at %d pixels", parts[0], width)
-                        .isEqualTo(List.of());
-                browser.picture(state + "-" + parts[0].replace(LONGEST, "long").replace('/', '-') + "-" + width);
-            }
+            browser.fits(state + "-" + parts[0].replace(LONGEST, "long").replace('/', '-'), scheme);
         }
         assertThat(browser.errors()).isEmpty();
     }

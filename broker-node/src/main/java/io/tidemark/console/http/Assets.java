@@ -2,6 +2,7 @@ package io.tidemark.console.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -25,6 +26,10 @@ final class Assets {
     private static final String OWN = "/io/tidemark/console/pages";
     private static final Pattern OWN_FILE = Pattern.compile("(/[a-z-]+){1,2}\\.(html|js|css|svg)");
     private static final Pattern IMPORT_MAP = Pattern.compile("<script type=\"importmap\">(.*)</script>");
+
+    /** Matches at the start of a line only. That is never inside a string, as no string of the pages spans lines. */
+    private static final Pattern INDENT_AND_COMMENT = Pattern.compile("(?m)^ *(//.*|/\\*(?s:.*?)\\*/)?");
+
     private static final String PREACT = "/io/tidemark/console/preact/";
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/";
     private static final Map<String, String> LIBRARIES = Map.of(
@@ -82,12 +87,20 @@ final class Assets {
                 : null;
     }
 
+    /** Removes what only readers of the source need, an eighth of the gzipped size. Lines keep their numbers. */
+    private static byte[] lean(byte[] source) {
+        return INDENT_AND_COMMENT
+                .matcher(new String(source, UTF_8))
+                .replaceAll(found -> CharMatcher.is('\n').retainFrom(found.group()))
+                .getBytes(UTF_8);
+    }
+
     private static Asset load(String resource) {
         try (InputStream in = Assets.class.getResourceAsStream(resource)) {
             if (in == null) {
                 return null;
             }
-            byte[] plain = in.readAllBytes();
+            byte[] plain = resource.startsWith(OWN) ? lean(in.readAllBytes()) : in.readAllBytes();
             ByteArrayOutputStream packed = new ByteArrayOutputStream();
             try (OutputStream out = new GZIPOutputStream(packed)) {
                 out.write(plain);
