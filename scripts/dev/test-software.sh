@@ -11,10 +11,11 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$0")/../lib.sh"
 
-NAMES=(git kcat kafka-python confluent-kafka kafkajs java-3 hosts sshd slow-disks small-disks faketime
+NAMES=(git kcat kafka-python confluent-kafka kafkajs oidc-provider java-3 hosts sshd slow-disks small-disks faketime
   browser browser-driver prometheus sslscan prlimit containers images cgroups shells loop-devices helm kubernetes
   seaweedfs s3proxy)
 KAFKAJS_VERSION=2.2.4
+OIDC_PROVIDER_VERSION=8.8.1
 JAVA_3_VERSION=3.9.1
 S3PROXY_VERSION=2.6.0
 # Not below target: "mvn clean" must not remove it.
@@ -72,6 +73,7 @@ check() {
     kafka-python) /usr/bin/python3 -c 'import kafka' 2>/dev/null || return $MISSING ;;
     confluent-kafka) /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || return $MISSING ;;
     kafkajs) has_kafkajs || return $MISSING ;;
+    oidc-provider) command -v node >/dev/null && [[ -d $CACHE/$1/node_modules/$1 ]] || return $MISSING ;;
     java-3) [[ -s $CLIENTS/java-3/kafka-clients.jar ]] || return $MISSING ;;
     hosts)
       command -v ip >/dev/null && /usr/bin/python3 -c 'import socket' 2>/dev/null || return $MISSING
@@ -183,6 +185,8 @@ install_all() {
     mkdir -p "$CLIENTS"
     npm install --silent --no-audit --no-fund --no-package-lock --prefix "$CLIENTS" "kafkajs@$KAFKAJS_VERSION"
   fi
+  check oidc-provider || npm install --silent --no-audit --no-fund --no-package-lock --prefix "$CACHE/oidc-provider" \
+    "oidc-provider@$OIDC_PROVIDER_VERSION"
   # Kafka's last Java client whose transactions all have one epoch.
   check java-3 || install_from_maven "$CLIENTS/java-3" "org.apache.kafka:kafka-clients:$JAVA_3_VERSION"
   check s3proxy || install_from_maven "$CACHE/s3proxy" "org.gaul:s3proxy:$S3PROXY_VERSION:jar:jar-with-dependencies"

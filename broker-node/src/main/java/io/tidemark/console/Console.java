@@ -3,6 +3,7 @@ package io.tidemark.console;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.config.ConsoleConfig;
+import io.tidemark.config.OidcConfig;
 import io.tidemark.console.api.Done;
 import io.tidemark.console.api.Routes;
 import io.tidemark.console.cluster.Backend;
@@ -12,10 +13,13 @@ import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.console.http.Response;
 import io.tidemark.console.login.Entrance;
+import io.tidemark.console.login.SingleSignOn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The entry point of the web console's JSON API. It identifies the user of a call, finds its handler in {@link Routes},
@@ -39,6 +43,7 @@ public final class Console implements AutoCloseable {
     private final ConsoleConfig config;
     private final Backend backend;
     private final Entrance entrance;
+    private final Optional<SingleSignOn> signOn;
     private final Past past;
     private final Routes routes;
     private final Workers workers = new Workers();
@@ -49,6 +54,7 @@ public final class Console implements AutoCloseable {
         this.backend = backend;
         this.entrance = new Entrance(
                 config.listener(), security, () -> backend.image().get().access());
+        this.signOn = config.oidc().map(provider -> new SingleSignOn(provider, entrance));
         this.past = new Past(backend);
         this.routes = new Routes(backend, past);
         workers.every(HISTORY_KEPT, Routes.Kind.HISTORY, past::closeIfUnused);
@@ -60,6 +66,8 @@ public final class Console implements AutoCloseable {
             return workers.run(
                     request.method().equals("POST") ? Routes.Kind.LOGIN : Routes.Kind.PAGE,
                     () -> Response.json(200, login(request)));
+        } else if (request.path().equals(List.of("login", "sso"))) {
+            return signOn(request).thenApply(answer -> Response.json(200, answer));
         }
         Caller caller = entrance.caller(request)
                 .orElseThrow(() -> new Refusal(401, "there is no session, or it has ended; log in"));
@@ -73,19 +81,39 @@ public final class Console implements AutoCloseable {
         });
     }
 
+    private CompletableFuture<?> signOn(Request request) {
+        SingleSignOn provider =
+                signOn.orElseThrow(() -> new Refusal(404, "there is no single sign-on; set " + OidcConfig.ISSUER));
+        return switch (request.method()) {
+            case "GET" ->
+                workers.run(Routes.Kind.LOGIN, () -> provider.begin(request)).thenCompose(Function.identity());
+            case "POST" ->
+                workers.run(Routes.Kind.LOGIN, () -> provider.finish(request))
+                        .thenCompose(Function.identity())
+                        .thenCompose(lastStep -> workers.run(Routes.Kind.LOGIN, lastStep))
+                        .thenApply(Token::new);
+            default -> throw new Refusal(405, "this path takes GET and POST");
+        };
+    }
+
+    private List<String> methods() {
+        return Stream.concat(signOn.stream().map(provider -> "sso"), entrance.methods().stream())
+                .toList();
+    }
+
     private Object login(Request request) {
         return switch (request.method()) {
             case "GET" ->
                 entrance.caller(request)
                         .map(caller -> new Welcome(
                                 caller.principal().toString(),
-                                entrance.methods(),
+                                methods(),
                                 null,
                                 config.readOnly(),
                                 backend.link().clusterId(),
                                 backend.brokerId()))
                         .orElseGet(() -> new Welcome(
-                                null, entrance.methods(), entrance.obstacle(request), config.readOnly(), null, null));
+                                null, methods(), entrance.obstacle(request), config.readOnly(), null, null));
             case "POST" -> new Token(entrance.logIn(request));
             case "DELETE" -> {
                 entrance.logOut(request);

@@ -46,6 +46,8 @@ public enum TestSoftware {
     SEAWEEDFS("seaweedfs"),
     /** An S3 server that lacks many features. */
     S3PROXY("s3proxy"),
+    /** The npm package of that name, with Node.js. */
+    OIDC_PROVIDER("oidc-provider"),
     HELM("helm"),
     PROMETHEUS("prometheus");
 

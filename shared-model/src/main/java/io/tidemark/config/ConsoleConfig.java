@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param required true if the file names the port: the broker then does not start without it
  * @param guarded true if the listener has TLS and a login
  * @param allowedHosts the names under which browsers may reach the console, in lower case
+ * @param oidc empty without single sign-on
  */
 public record ConsoleConfig(
         Listener listener,
@@ -27,7 +29,8 @@ public record ConsoleConfig(
         boolean required,
         boolean guarded,
         boolean readOnly,
-        Set<String> allowedHosts) {
+        Set<String> allowedHosts,
+        Optional<OidcConfig> oidc) {
     public static final String HOST = "console.host";
     public static final String PORT = "console.port";
 
@@ -40,7 +43,7 @@ public record ConsoleConfig(
     private static final int HIGHEST = 65_535;
 
     static List<KeyRow> rows() {
-        return List.of(
+        Stream<KeyRow> own = Stream.of(
                 KeyRow.integer(PORT, -1, HIGHEST)
                         .says("Port of the web console, -1 for none; by default 4000 above its listener's."),
                 KeyRow.text(HOST, null)
@@ -48,6 +51,7 @@ public record ConsoleConfig(
                 KeyRow.text(LISTENER, null).says("Listener whose certificate and logins the console uses."),
                 KeyRow.flag(READ_ONLY, false).says("Whether the console refuses all changes."),
                 KeyRow.text(ALLOWED_HOSTS, null).says("Further host names of the console, separated by commas."));
+        return Stream.concat(own, OidcConfig.rows().stream()).toList();
     }
 
     public boolean enabled() {
@@ -85,7 +89,15 @@ public record ConsoleConfig(
                 .filter(name -> !name.isEmpty())
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toUnmodifiableSet());
-        return new ConsoleConfig(listener, host, port, reader.has(PORT), guarded, reader.flag(READ_ONLY), allowed);
+        return new ConsoleConfig(
+                listener,
+                host,
+                port,
+                reader.has(PORT),
+                guarded,
+                reader.flag(READ_ONLY),
+                allowed,
+                OidcConfig.read(reader, listener, security));
     }
 
     private static List<String> names(String text) {

@@ -69,4 +69,15 @@ class ConsoleConfigTest {
     void wrongValueIsNamed(String setting) {
         assertThatThrownBy(() -> read("PLAINTEXT://10.0.0.1:1", setting)).hasMessageContaining(setting.split("=")[0]);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            console.oidc.issuer=http://login.example | URL with https
+            console.oidc.client.id=console           | URL with https
+            console.oidc.issuer=https://a.example    | console.oidc.client.id is missing
+            console.oidc.issuer=https://a.example    | needs SASL with OAUTHBEARER
+            """)
+    void incompleteSingleSignOnStopsTheStart(String keys, String words) {
+        assertThatThrownBy(() -> read("PLAINTEXT://127.0.0.1:1", keys)).hasMessageContaining(words);
+    }
 }

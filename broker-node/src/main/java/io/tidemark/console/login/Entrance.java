@@ -116,16 +116,24 @@ public final class Entrance {
 
     /** Returns the token of a new session. Blocks. Called one at a time, so that parallel guesses are slowed too. */
     public String logIn(Request request) {
+        return logIn(request, request.json(Credential.class));
+    }
+
+    /** Throws a Refusal if no login may be tried over this connection, or from its address for now. */
+    void admit(Request request) {
         if (obstacle(request) != null) {
             throw new Refusal(403, obstacle(request));
         }
-        Credential given = request.json(Credential.class);
+        failures.admit(request.address());
+    }
+
+    String logIn(Request request, Credential given) {
+        admit(request);
         boolean byToken = given.token() != null;
         String secret = byToken ? given.token().strip() : given.password();
         if (Strings.isNullOrEmpty(secret) || !byToken && Strings.isNullOrEmpty(given.user())) {
             throw Refusal.badInput("give a user and a password, or a token");
         }
-        failures.admit(request.address());
         Remote browser = new Remote(request.address().getHostAddress(), request.address(), request.tls());
         String reason = "the listener has no such mechanism";
         for (String mechanism : mechanisms(byToken)) {
@@ -134,16 +142,30 @@ public final class Entrance {
                     security.flatMap(ListenerSecurity::logins).orElseThrow().login(browser);
             Login.Step step = SaslExchange.run(login, mechanism, given.user(), secret);
             if (step instanceof Login.Succeeded in) {
-                return sessions.begin(
-                        in.principal(),
-                        () -> unchanged.getAsBoolean()
-                                && (in.renewNanos() == null || System.nanoTime() - in.renewNanos() < 0));
+                BooleanSupplier inTime = () -> in.renewNanos() == null || System.nanoTime() - in.renewNanos() < 0;
+                // The listener tolerates a skew of clocks, but the session of such a token would be over at once.
+                if (byToken && !inTime.getAsBoolean()) {
+                    failed(request, "the token has expired");
+                    throw new Refusal(
+                            401,
+                            "the token has expired; if it is new, compare the clocks of its issuer and the broker");
+                }
+                return sessions.begin(in.principal(), () -> unchanged.getAsBoolean() && inTime.getAsBoolean());
             }
             reason = ((Login.Failed) step).reason();
         }
+        failed(request, reason);
+        throw new Refusal(
+                401,
+                byToken
+                        ? "the token is not valid: it has expired, or its signature, issuer or audience is not the one that the listener expects"
+                        : "the user or the password is wrong");
+    }
+
+    /** Counts and logs a failed login. */
+    void failed(Request request, String reason) {
         failures.failed(request.address());
-        complaints.log("a login at the console from " + browser.host() + " failed: " + reason);
-        throw new Refusal(401, byToken ? "the token is not valid" : "the user or the password is wrong");
+        complaints.log("a login at the console from " + request.address().getHostAddress() + " failed: " + reason);
     }
 
     /** The result is true for as long as the user's SCRAM credential stays as it is now. */
