@@ -31,7 +31,12 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -83,6 +88,15 @@ class ConsoleAccessTest {
                     .all()
                     .get();
 
+    private static final Equivalent SET_PASSWORD =
+            (admin, user) -> admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
+                            "b", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), "b")))
+                    .all()
+                    .get();
+
+    static final String RULE = "{'principal':'User:a','permission':'ALLOW','operation':'READ','resourceType':'TOPIC',"
+            + "'patternType':'LITERAL','name':'a','host':'*'}";
+
     private static final List<Row> TABLE = Streams.concat(
                     reads(
                             (admin, user) -> new OwnAdmin(admin)
@@ -111,6 +125,7 @@ class ConsoleAccessTest {
                             "history/outline",
                             "state",
                             "access",
+                            "access/decision?principal=User:reader&resource=orders",
                             "access/users"),
                     reads(
                             (admin, user) -> admin.describeClientQuotas(ClientQuotaFilter.all())
@@ -161,6 +176,47 @@ class ConsoleAccessTest {
                                             .all()
                                             .get()),
                             new Row(
+                                    "POST",
+                                    "topics/a/partitions",
+                                    "{'partitions':2}",
+                                    (admin, user) -> admin.createPartitions(Map.of("b", NewPartitions.increaseTo(2)))
+                                            .all()
+                                            .get()),
+                            new Row(
+                                    "DELETE",
+                                    "topics/spare/records",
+                                    "{'confirm':'spare'}",
+                                    (admin, user) -> admin.deleteRecords(Map.of(
+                                                    new TopicPartition("spare", 0), RecordsToDelete.beforeOffset(0)))
+                                            .all()
+                                            .get()),
+                            new Row(
+                                    "POST",
+                                    "access",
+                                    RULE,
+                                    (admin, user) -> admin.createAcls(List.of(allow("b", READ, TOPIC, "b")))
+                                            .all()
+                                            .get()),
+                            new Row(
+                                    "DELETE",
+                                    "access",
+                                    RULE,
+                                    (admin, user) -> admin.deleteAcls(List.of(
+                                                    allow("b", READ, TOPIC, "b").toFilter()))
+                                            .all()
+                                            .get()),
+                            new Row("POST", "access/users", "{'name':'a','password':'a'}", SET_PASSWORD),
+                            new Row("DELETE", "access/users", "{'name':'a','confirm':'a'}", SET_PASSWORD),
+                            new Row(
+                                    "POST",
+                                    "access/quotas",
+                                    "{'parts':{'user':'a'},'name':'producer_byte_rate'}",
+                                    (admin, user) -> admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                                                    new ClientQuotaEntity(Map.of("user", "b")),
+                                                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", null)))))
+                                            .all()
+                                            .get()),
+                            new Row(
                                     "DELETE",
                                     "topics/a",
                                     "{'confirm':'a'}",
@@ -169,10 +225,12 @@ class ConsoleAccessTest {
                                             .get())))
             .toList();
 
-    /** Kafka has no equivalent of these; they have tests of their own. */
+    /** These have tests of their own; those of groups are in {@link DailyTasksTest}. */
     private static final List<Row> OWN = List.of(
             new Row("POST", "brokers/9/retirement", "{'confirm':'9'}", null),
             new Row("DELETE", "brokers/9/retirement", "{}", null),
+            new Row("GET", "groups/G/queue", "", null),
+            new Row("DELETE", "groups/G", "", null),
             new Row("POST", "deleted/ID/restore", "", null));
 
     @BeforeAll
@@ -183,6 +241,7 @@ class ConsoleAccessTest {
             cluster.fill(topic, 0, 10);
             cluster.commit("mixed", topic, 0, 0);
         }
+        cluster.topic("spare", 1);
         cluster.commit("billing", "orders", 0, 0);
         cluster.commit("payroll", "salaries", 0, 0);
         USERS.put("admin", cluster.addUser("admin"));

@@ -8,6 +8,9 @@ import java.util.Map;
  * description of that one in {@link Keys}, unless this table has another.
  */
 public final class TopicKeys {
+    /** Begins the description of a key that is accepted and changes nothing; the reason follows. */
+    public static final String NO_EFFECT = "No effect: ";
+
     private static final String NO_TIERS = "No effect: there is no tiered storage.";
 
     private static final Map<String, String> OWN = Map.ofEntries(

@@ -38,9 +38,13 @@ public final class ScramSecrets {
 
     /** Takes milliseconds, by design. Requires a known mechanism and a password that is not empty. */
     public static ScramKeys ofPassword(ScramUser user, String password, byte[] salt, int iterations) {
+        return ofSaltedPassword(user, salted(user, password, salt, iterations), salt, iterations);
+    }
+
+    /** Returns the salted password, which is as secret as the password. Requires the same as {@link #ofPassword}. */
+    public static byte[] salted(ScramUser user, String password, byte[] salt, int iterations) {
         try {
-            byte[] salted = formatter(user).saltedPassword(password, salt, iterations);
-            return ofSaltedPassword(user, salted, salt, iterations);
+            return formatter(user).saltedPassword(password, salt, iterations);
         } catch (GeneralSecurityException e) {
             throw unavailable(user, e);
         }
@@ -50,14 +54,9 @@ public final class ScramSecrets {
     public static String argument(String name, String password) {
         ScramUser user = new ScramUser(name, ScramUser.SHA_512);
         byte[] salt = random().bytes();
-        try {
-            byte[] salted = formatter(user).saltedPassword(password, salt, ScramKeys.MIN_ITERATIONS);
-            Base64.Encoder base64 = Base64.getEncoder();
-            return user.mechanismName() + "=[name=" + name + ",salt=" + base64.encodeToString(salt) + ",saltedpassword="
-                    + base64.encodeToString(salted) + "]";
-        } catch (GeneralSecurityException e) {
-            throw unavailable(user, e);
-        }
+        Base64.Encoder base64 = Base64.getEncoder();
+        return user.mechanismName() + "=[name=" + name + ",salt=" + base64.encodeToString(salt) + ",saltedpassword="
+                + base64.encodeToString(salted(user, password, salt, ScramKeys.MIN_ITERATIONS)) + "]";
     }
 
     private static ScramFormatter formatter(ScramUser user) throws GeneralSecurityException {

@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.health.CoordinatorWatch;
 import io.tidemark.broker.health.DiskPressure;
+import io.tidemark.broker.health.QueueReport;
 import io.tidemark.broker.health.QueueWatch;
 import io.tidemark.broker.health.SetAsideReport;
 import io.tidemark.broker.health.WarningsPage;
@@ -44,6 +45,8 @@ record PageWiring(
                 latency::ofPartition);
         health.add(WhyPage.PATH, why);
         registry.questions().answer(WhyPage.QUESTION, wanted -> CompletableFuture.completedFuture(why.tell(wanted)));
+        registry.questions()
+                .answer(QueueReport.QUESTION, wanted -> CompletableFuture.completedFuture(queues.report(wanted)));
         health.add(
                 "/warnings",
                 health.withWarningsOfParts(new WarningsPage(

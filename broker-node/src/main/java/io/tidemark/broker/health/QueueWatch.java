@@ -9,9 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Reads the state of this broker's share partitions on their loops, for {@code /why} and {@code /warnings} (Q6.3). */
+/** Reads the state of this broker's share partitions on their loops, for pages and the console (Q6.3). */
 public record QueueWatch(Queues queues) {
     private static final int MOST_WARNINGS = 5;
+    private static final long REPORT_PATIENCE_MS = 1_000;
 
     /** Returns one explanation for each group that fetches the partition. Blocks; must not be called on a loop. */
     List<QueueExplanation> of(PartitionId id, long patienceMs) {
@@ -24,6 +25,19 @@ public record QueueWatch(Queues queues) {
                 .sorted(Comparator.comparing(QueueView::group))
                 .map(QueueExplanation::new)
                 .toList();
+    }
+
+    /** Answers {@link QueueReport#QUESTION}. Blocks; must not be called on a loop. */
+    public QueueReport report(QueueReport.Wanted wanted) {
+        List<List<QueueView>> views = OnLoops.ask(
+                queues.context().partitions().loops(),
+                loop -> queues.viewsOfGroup(loop, wanted.group()),
+                REPORT_PATIENCE_MS);
+        return QueueReport.join(views.stream()
+                .flatMap(List::stream)
+                .filter(view -> wanted.topics().contains(view.log().topic()))
+                .map(QueueReport::of)
+                .toList());
     }
 
     /** Returns the warnings about the share partitions of a loop. Called on that loop only. */

@@ -126,7 +126,9 @@ record GroupApi(Sources sources) {
             long measuredMs,
             Integer memberCount,
             List<Member> members,
-            Rows<Partition> partitions) {}
+            Rows<Partition> partitions,
+            boolean mayMove,
+            boolean mayDelete) {}
 
     Listing list(User user, Request request) {
         String topic = request.text("topic", null);
@@ -279,7 +281,16 @@ record GroupApi(Sources sources) {
                 Rows.matching(
                         request,
                         rows.stream().filter(row -> user.topic(row.topic())),
-                        row -> row.topic() + "-" + row.partition()));
+                        row -> row.topic() + "-" + row.partition()),
+                user.has(AclOperation.READ, ResourceType.GROUP, group.id()),
+                user.has(AclOperation.DELETE, ResourceType.GROUP, group.id()));
+    }
+
+    /** Throws a Refusal if the group has members, because the coordinator would refuse to move or delete it. */
+    static void needNoMembers(GroupLag group) {
+        if (!group.state().equalsIgnoreCase("empty")) {
+            throw new Refusal(409, "the group " + group.id() + " has members; stop them first");
+        }
     }
 
     private static String offset(long offset) {

@@ -79,6 +79,9 @@ public final class Routes {
         change("DELETE", "topics/*", changes::delete);
         change("POST", "topics/*/settings", settings::change);
         change("POST", "topics/*/records", changes::write);
+        PartitionChanges partitions = new PartitionChanges(sources.kafka());
+        change("POST", "topics/*/partitions", partitions::grow);
+        change("DELETE", "topics/*/records", partitions::empty);
 
         GroupApi groups = new GroupApi(sources);
         SeekApi seeks = new SeekApi(sources);
@@ -87,6 +90,8 @@ public final class Routes {
         get("groups/*/charts", Kind.PAGE, charts::ofGroup);
         get("groups/*/seek", Kind.SCAN, seeks::preview);
         change("POST", "groups/*/seek", seeks::seek);
+        get("groups/*/queue", Kind.PAGE, new QueueApi(sources)::one);
+        change("DELETE", "groups/*", new GroupRemoval(sources)::delete);
 
         HistoryApi history = new HistoryApi(past);
         get("history", Kind.HISTORY, history::events);
@@ -97,6 +102,13 @@ public final class Routes {
         get("access", Kind.PAGE, access::acls);
         get("access/users", Kind.PAGE, access::users);
         get("access/quotas", Kind.PAGE, access::quotas);
+        get("access/decision", Kind.PAGE, new DecisionApi(backend)::decide);
+        AccessEdits edits = new AccessEdits(sources.kafka());
+        change("POST", "access", edits::addAcl);
+        change("DELETE", "access", edits::removeAcl);
+        change("POST", "access/users", edits::addUser);
+        change("DELETE", "access/users", edits::removeUser);
+        change("POST", "access/quotas", edits::setQuota);
     }
 
     private void get(String path, Kind kind, BiFunction<User, Request, Object> handler) {

@@ -43,8 +43,13 @@ import org.apache.kafka.common.resource.ResourceType;
  * does. GET previews the effect, and POST commits the offsets.
  */
 record SeekApi(Sources sources) {
-    /** @param topic null for all topics in which the group has offsets */
-    record Seek(String to, String topic, String confirm) {}
+    /**
+     * @param topic null for all topics in which the group has offsets
+     * @param partition null for all of the topic
+     * @param from the offset that the group must still have, so that a skip passes only the record that the user has
+     *     seen; null for any
+     */
+    record Seek(String to, String topic, Integer partition, Long from, String confirm) {}
 
     /** @param skipped and {@code repeated}: offsets that the group does not read, or reads again, where it had an offset */
     record Effect(int partitions, long skipped, long repeated, int withoutOffset) {}
@@ -56,8 +61,10 @@ record SeekApi(Sources sources) {
     Effect preview(User user, Request request) {
         GroupLag group =
                 new GroupApi(sources).sample(user, request, false).groups().get(0);
-        return effect(
-                plan(user, group, new Seek(request.text("to", ""), request.text("topic", null), null), request.zone()));
+        int partition = (int) request.number("partition", -1, Integer.MAX_VALUE);
+        Seek seek = new Seek(
+                request.text("to", ""), request.text("topic", null), partition < 0 ? null : partition, null, null);
+        return effect(plan(user, group, seek, request.zone()));
     }
 
     Effect seek(User user, Request request) {
@@ -89,8 +96,9 @@ record SeekApi(Sources sources) {
     /** Checks all rights and finds all offsets first, so that a refusal changes nothing. */
     private List<Move> plan(User user, GroupLag group, Seek seek, ZoneId zone) {
         user.need(AclOperation.READ, ResourceType.GROUP, group.id());
-        if (!group.state().equalsIgnoreCase("empty")) {
-            throw new Refusal(409, "the group " + group.id() + " has members; stop them first");
+        GroupApi.needNoMembers(group);
+        if (seek.partition() != null && seek.topic() == null) {
+            throw Refusal.badInput("name the topic of the partition " + seek.partition());
         }
         Position to = Position.parse(Strings.nullToEmpty(seek.to()).strip(), zone, Refusal::badInput);
         Map<String, List<GroupLag.OfPartition>> committed = new TreeMap<>();
@@ -100,22 +108,27 @@ record SeekApi(Sources sources) {
             TopicState topic = user.needTopic(AclOperation.READ, name);
             Map<Integer, Long> before = new HashMap<>();
             committed.getOrDefault(name, List.of()).forEach(row -> before.put(row.partition(), row.committed()));
-            targets(user, topic, to)
+            targets(user, topic, seek.partition(), to)
                     .forEach((partition, offset) ->
                             moves.add(new Move(topic, partition, before.getOrDefault(partition, -1L), offset)));
         }
         if (moves.isEmpty()) {
             throw Refusal.badInput("the group " + group.id() + " has no offsets; name a topic");
+        } else if (seek.from() != null && moves.stream().anyMatch(move -> move.from() != seek.from())) {
+            throw new Refusal(
+                    409, "nothing was changed: the group " + group.id() + " is no longer at the offset " + seek.from());
         }
         return moves;
     }
 
-    private Map<Integer, Long> targets(User user, TopicState topic, Position to) {
+    private Map<Integer, Long> targets(User user, TopicState topic, Integer only, Position to) {
         OffsetLookup lookup = new OffsetLookup(sources.kafka(), user, topic, (partition, why) -> {
             throw Refusal.unavailable(topic.name() + "-" + partition + ": " + why);
         });
         Map<Integer, Long> ends = lookup.ends(
-                Placement.numbers(topic),
+                only == null
+                        ? Placement.numbers(topic)
+                        : List.of(Placement.find(topic, only).id().partition()),
                 to.isOffset() ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED);
         ends.forEach((partition, end) -> {
             if (to.isOffset() && to.offset() > end) {

@@ -1,10 +1,12 @@
 package io.tidemark.console.api;
 
+import com.google.common.base.Strings;
 import io.tidemark.config.TopicKeys;
 import io.tidemark.console.cluster.KafkaCalls;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
+import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.Protection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,8 +36,10 @@ record SettingsApi(KafkaCalls kafka) {
     /**
      * @param source "topic", "broker", "cluster", "file" or "default"
      * @param risky true if a change of this topic's setting can lose records, and may need {@code confirm}
+     * @param noEffect the reason why the setting has no effect; null if it has one
      */
-    record Setting(String name, String value, boolean secret, String source, String about, boolean risky) {}
+    record Setting(
+            String name, String value, boolean secret, String source, String about, boolean risky, String noEffect) {}
 
     /** A value of null returns the setting to its default. */
     record Change(String name, String value, String confirm) {}
@@ -52,7 +56,7 @@ record SettingsApi(KafkaCalls kafka) {
     }
 
     private Rows<Setting> describe(User user, Request request, int broker, ConfigResource.Type type) {
-        List<DescribeConfigsResourceResult> rows = read(user, request, broker, type);
+        List<DescribeConfigsResourceResult> rows = read(user, request.path().get(1), broker, type);
         Map<String, String> now = values(rows);
         Stream<Setting> settings = rows.stream()
                 .map(row -> new Setting(
@@ -61,8 +65,10 @@ record SettingsApi(KafkaCalls kafka) {
                         row.isSensitive(),
                         source(row.configSource()),
                         row.documentation(),
-                        type == ConfigResource.Type.TOPIC && RecordLoss.isPossible(row.name(), null, now)))
+                        type == ConfigResource.Type.TOPIC && RecordLoss.isPossible(row.name(), null, now),
+                        noEffect(row)))
                 .sorted(Comparator.comparing((Setting one) -> one.source().equals("default"))
+                        .thenComparing(one -> one.noEffect() != null)
                         .thenComparing(one -> !RecordLoss.RETENTION.contains(one.name()))
                         .thenComparing(Setting::name));
         if (type == ConfigResource.Type.TOPIC
@@ -70,7 +76,13 @@ record SettingsApi(KafkaCalls kafka) {
             // Kafka's tools see this key only where it is set.
             settings = Stream.concat(
                     Stream.of(new Setting(
-                            Protection.KEY, "false", false, "default", TopicKeys.documentation(Protection.KEY), false)),
+                            Protection.KEY,
+                            "false",
+                            false,
+                            "default",
+                            TopicKeys.documentation(Protection.KEY),
+                            false,
+                            null)),
                     settings);
         }
         return Rows.matching(request, settings, Setting::name);
@@ -79,7 +91,7 @@ record SettingsApi(KafkaCalls kafka) {
     /** Returns the settings that apply to the topic of the request's path; none if the user may not read them. */
     Map<String, String> current(User user, Request request) {
         try {
-            return values(read(user, request, kafka.here(), ConfigResource.Type.TOPIC));
+            return values(read(user, request.path().get(1), kafka.here(), ConfigResource.Type.TOPIC));
         } catch (Refusal e) {
             if (e.status() != 403) {
                 throw e;
@@ -94,8 +106,8 @@ record SettingsApi(KafkaCalls kafka) {
         return values;
     }
 
-    private List<DescribeConfigsResourceResult> read(User user, Request request, int broker, ConfigResource.Type type) {
-        String name = TopicChanges.fitting(request.path().get(1));
+    List<DescribeConfigsResourceResult> read(User user, String resource, int broker, ConfigResource.Type type) {
+        String name = TopicChanges.fitting(resource);
         DescribeConfigsRequestData data = new DescribeConfigsRequestData()
                 .setIncludeDocumentation(true)
                 .setResources(List.of(new DescribeConfigsResource()
@@ -111,6 +123,15 @@ record SettingsApi(KafkaCalls kafka) {
                 .get(0);
         KafkaCalls.check("read the settings of " + name, result.errorCode(), result.errorMessage());
         return result.configs();
+    }
+
+    private static String noEffect(DescribeConfigsResourceResult row) {
+        String about = Strings.nullToEmpty(row.documentation());
+        if (about.startsWith(TopicKeys.NO_EFFECT)) {
+            return about.substring(TopicKeys.NO_EFFECT.length());
+        }
+        boolean untyped = row.configType() == DescribeConfigsResponse.ConfigType.UNKNOWN.id();
+        return untyped && BrokerKeys.unknown(row.name()) ? "no node knows the key." : null;
     }
 
     private static String source(byte id) {

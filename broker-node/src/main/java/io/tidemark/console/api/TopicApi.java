@@ -36,7 +36,7 @@ record TopicApi(Sources sources) {
             Long bytes,
             TrafficMeter.Traffic traffic) {}
 
-    record Detail(Row topic, boolean mayWrite, boolean mayDelete, boolean mayConfigure) {}
+    record Detail(Row topic, boolean mayWrite, boolean mayDelete, boolean mayConfigure, boolean mayGrow) {}
 
     /** @param start and {@code end}: the log start offset and the high watermark; null without an answer of the leader */
     record Partition(int partition, Placement placement, String start, String end) {}
@@ -73,7 +73,8 @@ record TopicApi(Sources sources) {
                 row(topic, sources.reports().take().answers()),
                 user.couldUse(AclOperation.WRITE, topic.name()),
                 user.couldUse(AclOperation.DELETE, topic.name()),
-                user.couldUse(AclOperation.ALTER_CONFIGS, topic.name()));
+                user.couldUse(AclOperation.ALTER_CONFIGS, topic.name()),
+                user.couldUse(AclOperation.ALTER, topic.name()));
     }
 
     private static Row row(TopicState topic, Map<Integer, BrokerReport> reports) {

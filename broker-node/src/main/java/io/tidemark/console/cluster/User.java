@@ -72,6 +72,11 @@ public final class User implements Sight {
         return rights.has(operation, ResourceType.TOPIC, topic);
     }
 
+    /** Like {@link #couldUse}, for any kind of resource. */
+    public boolean has(AclOperation operation, ResourceType type, String name) {
+        return rights.has(operation, type, name);
+    }
+
     public boolean seesCluster() {
         return rights.hasOnCluster(AclOperation.DESCRIBE);
     }

@@ -23,7 +23,6 @@ import java.util.function.Predicate;
  * of an earlier version has stored any value under a key that it did not know.
  */
 final class IdleSettings {
-    private static final String NO_EFFECT = "No effect: ";
     private static final int NAMED = 3;
 
     private IdleSettings() {}
@@ -94,13 +93,13 @@ final class IdleSettings {
 
     private static String ofTopic(String key, String value) {
         String about = TopicKeys.documentation(key);
-        if (about == null || !about.startsWith(NO_EFFECT)) {
+        if (about == null || !about.startsWith(TopicKeys.NO_EFFECT)) {
             return null;
         }
         // Tools copy all settings of a topic, also those with their defaults.
         boolean usual = BrokerDefaults.brokerKey(key) == null
                 ? List.of("false", "-1", "-2").contains(value)
                 : value.equals(BrokerDefaults.standard(key));
-        return usual ? null : about.substring(NO_EFFECT.length(), about.length() - 1);
+        return usual ? null : about.substring(TopicKeys.NO_EFFECT.length(), about.length() - 1);
     }
 }

@@ -22,6 +22,7 @@ import java.util.function.Predicate;
  * @param lastWriteAgoMs -1 if this leader has not written the state
  * @param problem the reason why the state or a dead letter cannot be read or written; null if there is none
  * @param end no record from this offset on was handed out, as far as this leader knows
+ * @param nowMs this moment on the monotonic clock of the locks
  */
 public record QueueView(
         String group,
@@ -37,7 +38,8 @@ public record QueueView(
         List<Holder> holders,
         long expiredLocks,
         long lastWriteAgoMs,
-        String problem) {
+        String problem,
+        long nowMs) {
     /** @param client empty if the member no longer fetches the partition */
     public record Holder(
             String member, String client, long records, long firstOffset, long heldForMs, long lockEndsInMs) {
@@ -74,7 +76,8 @@ public record QueueView(
                 holders(runs, slots, nowMs),
                 core.expiredLocks(),
                 lastWriteMs == -1 ? -1 : nowMs - lastWriteMs,
-                problem);
+                problem,
+                nowMs);
     }
 
     private static List<Holder> holders(List<Run> runs, Map<String, MemberSlot> slots, long nowMs) {

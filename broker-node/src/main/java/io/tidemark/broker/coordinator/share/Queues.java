@@ -151,6 +151,11 @@ public final class Queues {
                 .toList();
     }
 
+    /** Returns the share partitions of one group on a loop. Called on that loop only. */
+    public List<QueueView> viewsOfGroup(PartitionLoop loop, String group) {
+        return ofGroup(loop, group).values().stream().map(ShareHost::view).toList();
+    }
+
     private static void inSlices(PartitionLoop loop, Collection<ShareHost> some, Consumer<ShareHost> work) {
         List.copyOf(some).forEach(host -> loop.slices().execute(() -> work.accept(host)));
     }

@@ -110,7 +110,10 @@ public final class Reception {
             case PRODUCE -> ((ProduceRequest) request).transactionalId() == null;
             case LIST_OFFSETS,
                     DESCRIBE_CONFIGS,
+                    DELETE_RECORDS,
                     OFFSET_COMMIT,
+                    OFFSET_DELETE,
+                    DELETE_GROUPS,
                     ALTER_SHARE_GROUP_OFFSETS,
                     DESCRIBE_GROUPS,
                     CONSUMER_GROUP_DESCRIBE,

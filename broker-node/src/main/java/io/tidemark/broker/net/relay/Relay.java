@@ -90,6 +90,9 @@ public final class Relay {
             } else if (question && envelope.error() == Errors.PRINCIPAL_DESERIALIZATION_FAILURE) {
                 // A broker takes a question that it does not know for a user's request, and misses the user.
                 failed(new IOException(OLDER));
+            } else if (!question && envelope.error() == Errors.INVALID_REQUEST) {
+                failed(new IOException(
+                        "it refuses the request with INVALID_REQUEST; upgrade it if it runs an older version"));
             } else {
                 failed(new IOException("it refuses the request with " + envelope.error()));
             }

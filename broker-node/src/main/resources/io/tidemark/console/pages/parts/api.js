@@ -55,6 +55,9 @@ export async function change(method, path, body) {
   return answer;
 }
 
+/** Makes a change, and returns the server's sentence about it. */
+export const told = async (...call) => (await change(...call)).message;
+
 /**
  * Loads a path, and again while the page is visible. One request is on its way at a time, and the last data stays until
  * the next arrives. `pause` returns the time to the next request from the data, or null for none.

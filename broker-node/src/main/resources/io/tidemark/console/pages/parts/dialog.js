@@ -13,12 +13,15 @@ export function Modal({ label, close, children }) {
   return h("dialog", { ref: own, "aria-label": label, onClose: close }, children);
 }
 
-/** A button that opens a dialog. A read-only console has none. The other properties are those of Form. */
+/**
+ * A button that opens a dialog. A read-only console has none. Without a label the button goes, but its open dialog
+ * stays. The other properties are those of Form.
+ */
 export function Action({ label, kind, ...form }) {
   const [open, setOpen] = useState(false);
   return (
     !useContext(Session).readOnly && [
-      h("button", { class: kind, onClick: () => setOpen(true) }, label),
+      label && h("button", { class: kind, onClick: () => setOpen(true) }, label),
       open && h(Modal, { label: form.title, close: () => setOpen(false) }, h(Form, form)),
     ]
   );
@@ -71,7 +74,7 @@ function Form(given) {
     h(
       "footer",
       null,
-      h("button", { type: "button", onClick: close }, "Cancel"),
+      h("button", { onClick: close }, "Cancel"),
       h(
         "button.primary",
         { class: asks && "danger", disabled: state.busy || (asks && typed !== visible(confirm)) },

@@ -24,6 +24,10 @@ export function h(type, props, ...children) {
         ? visible(child, tag === "pre" ? "\n\t" : "")
         : child;
   const own = { ...props, class: [...classes, props?.class].filter(Boolean).join(" ") || undefined };
+  // A button with a job of its own must not also send the form around it.
+  if (tag === "button" && own.onClick) {
+    own.type = "button";
+  }
   if (own.title) {
     own.title = visible(own.title);
   }
@@ -31,4 +35,4 @@ export function h(type, props, ...children) {
 }
 
 /** True if a key goes to a field or a dialog, and so is no shortcut. */
-export const isTyped = (event) => event.target.closest("input:not([type=range]), textarea, dialog") != null;
+export const isTyped = (event) => event.target.closest("input:not([type=range]), select, textarea, dialog") != null;

@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { h } from "./dom.js";
 import { adjust, link, route } from "./route.js";
+import { plain } from "./words.js";
 
 export const Badge = ({ tone, children, title }) => h("span.badge", { class: tone, title }, children);
 
@@ -79,7 +80,7 @@ export const Choice = ({ label, options, value, choose }) =>
     "div.choice",
     { role: "group", "aria-label": label },
     options.map(([option, text]) =>
-      h("button", { type: "button", "aria-pressed": option === value, onClick: () => choose(option) }, text ?? option),
+      h("button", { "aria-pressed": option === value, onClick: () => choose(option) }, text ?? option),
     ),
   );
 
@@ -101,6 +102,14 @@ export const Field = ({ label, hint, tag = "input", ...props }) =>
     hint && h("small", null, hint),
   );
 
+/** A field with a choice. `words` makes the label of an option. */
+export const Select = ({ options, words = plain, chosen, ...props }) =>
+  h(
+    Field,
+    { tag: "select", ...props },
+    options.map((value) => h("option", { value, defaultSelected: value === chosen }, words(value))),
+  );
+
 /** Returns a handler that passes the fields of a form on. */
 export const submits = (then) => (event) => {
   event.preventDefault();
@@ -115,7 +124,7 @@ export function Command({ text }) {
     "div.command",
     null,
     h("code", null, `tidemark ${text}`),
-    navigator.clipboard && h("button.quiet", { type: "button", onClick: copy }, copied === text ? "Copied" : "Copy"),
+    navigator.clipboard && h("button.quiet", { onClick: copy }, copied === text ? "Copied" : "Copy"),
   );
 }
 

@@ -1,21 +1,45 @@
-// The page of ACLs, SCRAM users and quotas.
+// The page of ACLs, SCRAM users and quotas, and the check of one right.
 import { useApi } from "../parts/api.js";
 import { h } from "../parts/dom.js";
-import { Badge, Card, Command, Empty, Filter, Tabs, Title, loaded } from "../parts/frame.js";
-import { link } from "../parts/route.js";
+import {
+  Badge,
+  Card,
+  Command,
+  Empty,
+  Field,
+  Filter,
+  Notice,
+  Select,
+  Tabs,
+  Title,
+  loaded,
+  submits,
+} from "../parts/frame.js";
+import { go, link, route } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
 import { number, plain, rate } from "../parts/words.js";
+import {
+  AddAcl,
+  AddUser,
+  ChangeUser,
+  OPERATIONS,
+  RESOURCES,
+  RemoveAcl,
+  RemoveQuota,
+  SetQuota,
+  principalOf,
+  resource,
+} from "./grants.js";
 
-const resource = ({ resourceType, patternType, name }) =>
-  resourceType === "CLUSTER"
-    ? "cluster"
-    : [`${plain(resourceType)} `, h("code", null, name), patternType === "PREFIXED" && h("small", null, "prefix")];
-
+/** `add` and `change` are the actions of a list and of its rows, for a user with the rights that `may` accepts. */
 const LISTS = [
   {
     label: "ACLs",
     path: ["access"],
     command: "kafka acls --list",
+    may: (rights) => rights.mayChange && rights.enforced,
+    add: AddAcl,
+    change: RemoveAcl,
     empty: ({ enforced }) =>
       enforced
         ? h(Empty, { title: "No ACLs" }, "“tidemark cluster user add” creates a user with its rights.")
@@ -36,6 +60,9 @@ const LISTS = [
     label: "Users",
     path: ["access", "users"],
     command: "cluster user list",
+    may: (rights) => rights.mayChange,
+    add: AddUser,
+    change: ChangeUser,
     empty: () =>
       h(Empty, { title: "No users with a password" }, "The cluster does not store users with certificates or tokens."),
     columns: [
@@ -47,6 +74,9 @@ const LISTS = [
     label: "Quotas",
     path: ["access", "quotas"],
     command: "kafka configs --describe --entity-type users",
+    may: (rights) => rights.mayChangeQuotas,
+    add: SetQuota,
+    change: RemoveQuota,
     empty: () => h(Empty, { title: "No quotas" }),
     columns: [
       ["For", (quota) => quota.entity, "name"],
@@ -56,21 +86,66 @@ const LISTS = [
   },
 ];
 
-export function Access({ name }) {
-  const { label, path, command, empty, columns } = LISTS.find((list) => list.path[1] === name) ?? LISTS[0];
+const TABS = [...LISTS.map((list) => [list.label, list.path]), ["Check", ["access", "check"]]];
+const tabs = (chosen) => h(Tabs, { label: "Kinds of access", tabs: TABS, chosen });
+
+const Decision = ({ asked }) =>
+  loaded(
+    useApi(["access", "decision"], { ...asked, principal: principalOf(asked.principal) }),
+    ({ allowed, reason, rule, host }) => [
+      h(
+        Notice,
+        { tone: allowed ? "good" : "bad" },
+        h("strong", null, `${allowed ? "Allowed" : "Denied"} from ${host}. `),
+        reason,
+      ),
+      rule && h(Table, { page: [rule], columns: LISTS[0].columns }),
+    ],
+  );
+
+function Check() {
+  const asked = route().query;
+  const field = (label, name, more) => h(Field, { label, name, defaultValue: asked[name], ...more });
   return [
-    h(Title, { name: "Access" }, h(Filter, { label: "Filter" })),
-    h(Tabs, {
-      label: "Kinds of access",
-      tabs: LISTS.map((list) => [list.label, list.path]),
-      chosen: label.toLowerCase(),
-    }),
+    h(Title, { name: "Access" }),
+    tabs("check"),
+    h(
+      Card,
+      { key: JSON.stringify(asked) },
+      h(
+        "form.search.question",
+        { onSubmit: submits((fields) => go(route().path, fields)) },
+        field("User", "principal", { required: true }),
+        h(Select, { label: "Operation", name: "operation", options: OPERATIONS, chosen: asked.operation }),
+        h(Select, { label: "Resource", name: "resourceType", options: RESOURCES, chosen: asked.resourceType }),
+        field("Name", "resource"),
+        field("From host", "host", { placeholder: "this browser's" }),
+        h("button.primary", null, "Check"),
+      ),
+      asked.principal
+        ? h(Decision, { asked })
+        : h(Empty, { title: "May this user read this topic?" }, "The answer names the rule that decides."),
+    ),
+  ];
+}
+
+function List({ label, path, command, empty, columns, may, add, change }) {
+  const { data: rights = {} } = useApi(["access"], { limit: 0 }, () => null);
+  const actions = may(rights) ? [["", (row) => h(change, { row, ...rights }), "actions"]] : [];
+  return [
+    h(Title, { name: "Access" }, h(Filter, { label: "Filter" }), may(rights) && h(add)),
+    tabs(label.toLowerCase()),
     h(
       Card,
       null,
-      loaded(useApi(path, paging()), (data) => h(Table, { page: data.acls ?? data, columns, empty: empty(data) })),
+      loaded(useApi(path, paging()), (data) =>
+        h(Table, { page: data.acls ?? data, columns: [...columns, ...actions], empty: empty(data) }),
+      ),
     ),
     h("p.muted", null, "Principals in the brokers' super.users may do everything, without an ACL."),
     h(Command, { text: command }),
   ];
 }
+
+export const Access = ({ name }) =>
+  name === "check" ? h(Check) : h(List, LISTS.find((list) => list.path[1] === name) ?? LISTS[0]);

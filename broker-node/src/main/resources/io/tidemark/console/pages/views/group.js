@@ -1,59 +1,29 @@
-// The page of one group: lag, members, and the reset of its offsets.
-import { useState } from "preact/hooks";
-import { change, useApi } from "../parts/api.js";
+// The page of one group: lag, members, and the actions on its offsets.
+import { told, useApi } from "../parts/api.js";
 import { LagCharts } from "../parts/chart.js";
 import { Action } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
-import { Card, Command, Empty, Field, Figures, Filter, Notice, Title, loaded } from "../parts/frame.js";
+import { Card, Command, Empty, Figures, Filter, Notice, Title, loaded } from "../parts/frame.js";
 import { partitionLink } from "../parts/health.js";
-import { link } from "../parts/route.js";
+import { go, link } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
-import { UNKNOWN, count, duration, named, number, quoted, time } from "../parts/words.js";
+import { UNKNOWN, duration, named, number, time } from "../parts/words.js";
 import { TROUBLE, groupState, lagRecords, lagTime, trend, worstPartition } from "./groups.js";
+import { Queue } from "./queue.js";
+import { Seek, Skip } from "./seek.js";
 
-const effect = ({ partitions, skipped, repeated, withoutOffset }) =>
-  `in ${count(partitions, "partition")}, it skips ${count(skipped, "record")} and reads ${number(repeated)} again` +
-  (withoutOffset ? ` (not counting ${count(withoutOffset, "partition")} without an offset)` : "");
+function DeleteGroup({ name }) {
+  async function act(fields) {
+    const message = await told("DELETE", ["groups", name], fields);
+    go(["groups"]);
+    return message;
+  }
 
-function SeekFields({ name }) {
-  const [to, setTo] = useState("end");
-  const [topic, setTopic] = useState("");
-  const { data, error } = useApi(["groups", name, "seek"], { to, topic });
-  return [
-    h(
-      "div.fields",
-      null,
-      h(Field, {
-        label: "To",
-        name: "to",
-        value: to,
-        required: true,
-        hint: "end, start, an offset, -1h or 10:42",
-        onInput: (event) => setTo(event.target.value),
-      }),
-      h(Field, {
-        label: "Topic",
-        name: "topic",
-        placeholder: "all of the group",
-        onChange: (event) => setTopic(event.target.value.trim()),
-      }),
-    ),
-    h(
-      Notice,
-      { tone: error ? "warn" : "plain" },
-      error?.message ?? (data ? `After this move, ${effect(data)}.` : "Counting…"),
-    ),
-    h(Command, { text: `group seek --to ${quoted(to)}${topic && ` --topic=${quoted(topic)}`} ${named(name)}` }),
-  ];
-}
-
-function Seek({ name }) {
-  const act = async (fields) =>
-    `moved ${name}: ${effect(await change("POST", ["groups", name, "seek"], { ...fields, topic: fields.topic.trim() || null }))}`;
   return h(
     Action,
-    { label: "Move offsets", kind: "primary", title: `Move the offsets of ${name}`, verb: "Move", confirm: name, act },
-    h(SeekFields, { name }),
+    { label: "Delete", kind: "danger", title: `Delete ${name}`, verb: "Delete group", confirm: name, act },
+    h("p", null, "This deletes the group's offsets for good. A consumer that returns can miss or repeat records."),
+    h(Command, { text: `group delete ${named(name)}` }),
   );
 }
 
@@ -103,7 +73,7 @@ const MEMBERS = [
 ];
 
 const REMEDIES = {
-  STUCK: "Look at the consumer's log, and at the record at that offset.",
+  STUCK: "Look at the consumer's log, and at the record at that offset. To skip it, stop the members.",
   HELD: "Consumers with read_committed go on when that transaction ends or times out.",
   STOPPED: "The group has no members; start a consumer.",
   SLOW: "Make the consumers faster, or add some if each has several partitions.",
@@ -116,13 +86,28 @@ function Verdict({ progress }) {
 
 export function Group({ name }) {
   const result = useApi(["groups", name], { ...paging(), sort: paging().sort ?? "progress" });
+  const { group, members, memberCount, mayMove, mayDelete } = result.data ?? {};
+  const actions = (row) => [h(Skip, { group, row }), h(Seek, { group, row })];
+  const queue = group?.type === "share";
+  // The members of a queue share its partitions.
+  const columns = PARTITIONS.filter(([label]) => !queue || label !== "Member");
+  // The state is that of the last sample, and the members are the present ones.
+  const outdated = memberCount > 0 && /empty/i.test(group.state);
+  const memberTable = (...more) =>
+    members.length > 0 &&
+    h(
+      Card,
+      { title: memberCount > members.length ? `The first ${members.length} members` : "Members" },
+      h(Table, { page: members, columns: MEMBERS.toSpliced(-1, 0, ...more) }),
+    );
   return [
     h(
       Title,
-      { name, parents: [["Groups", ["groups"]]], badges: result.data && groupState(result.data.group) },
-      result.data && h(Seek, { name }),
+      { name, parents: [["Groups", ["groups"]]], badges: group && !outdated && groupState(group) },
+      mayMove && h(Seek, { group }),
+      mayDelete && h(DeleteGroup, { name }),
     ),
-    loaded(result, ({ group, coordinator, measuredMs, memberCount, members, partitions }) => [
+    loaded(result, ({ coordinator, measuredMs, partitions }) => [
       h(Verdict, group),
       h(Figures, {
         items: [
@@ -132,23 +117,19 @@ export function Group({ name }) {
           ["Coordinator", `broker ${coordinator}`],
         ],
       }),
+      queue && h(Queue, { name, members, memberTable }),
       h(LagCharts, { path: ["groups", name, "charts"] }),
       h(
         Card,
         { title: "Partitions", tools: h(Filter, { label: "Filter partitions" }) },
         h(Table, {
           page: partitions,
-          columns: PARTITIONS,
+          columns: mayMove ? [...columns, ["", actions, "actions"]] : columns,
           sorted: "progress",
           empty: h(Empty, { title: "The group has no offsets" }),
         }),
       ),
-      members.length > 0 &&
-        h(
-          Card,
-          { title: memberCount > members.length ? `The first ${members.length} members` : "Members" },
-          h(Table, { page: members, columns: MEMBERS }),
-        ),
+      !queue && memberTable(),
     ]),
     // Other brokers have the chart while the coordinator is down.
     !result.data && result.error?.status === 503 && h(LagCharts, { path: ["groups", name, "charts"] }),

@@ -1,10 +1,15 @@
 // The configuration of a topic or a broker.
-import { change, useApi } from "../parts/api.js";
+import { told, useApi } from "../parts/api.js";
 import { Action } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
 import { Badge, Card, Field, Filter, Notice, loaded } from "../parts/frame.js";
 import { Table, paging } from "../parts/table.js";
 import { UNKNOWN, bytes, duration } from "../parts/words.js";
+
+const shownName = ({ name, about, noEffect }) => [
+  h("span", { title: about, class: noEffect && "muted" }, name),
+  noEffect && h("p", null, h(Badge, { tone: "plain" }, "no effect"), " ", h("small", null, noEffect)),
+];
 
 function shownValue({ name, value, secret }) {
   const amount = Number(value);
@@ -26,14 +31,8 @@ function stored(name, text) {
 }
 
 function Edit({ path, topic, setting }) {
-  const act = async ({ value, reset, confirm }) =>
-    (
-      await change("POST", path, {
-        name: setting.name,
-        value: reset ? null : stored(setting.name, value.trim()),
-        confirm,
-      })
-    ).message;
+  const act = ({ value, reset, confirm }) =>
+    told("POST", path, { name: setting.name, value: reset ? null : stored(setting.name, value.trim()), confirm });
   return h(
     Action,
     { label: "Edit", kind: "quiet", title: setting.name, verb: "Save", confirm: setting.risky ? topic : null, act },
@@ -52,7 +51,7 @@ function Edit({ path, topic, setting }) {
 /** The settings of a broker, or with `topic` those of a topic, which can be changed. */
 export function Settings({ path, topic }) {
   const columns = [
-    ["Setting", (one) => h("span", { title: one.about }, one.name), "name"],
+    ["Setting", shownName, "name"],
     ["Value", shownValue, "long"],
     [
       "Set by",

@@ -1,8 +1,8 @@
-// The page of one topic: its tabs, and the dialogs to write a record and to delete the topic.
-import { change, useApi } from "../parts/api.js";
+// The page of one topic: its tabs, and the dialogs that change it.
+import { change, told, useApi } from "../parts/api.js";
 import { Action, optionalNumber, pairs } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
-import { Card, Command, Failed, Field, Tabs, Title } from "../parts/frame.js";
+import { Card, Command, Failed, Field, Notice, Tabs, Title } from "../parts/frame.js";
 import { healthOfMany } from "../parts/health.js";
 import { go } from "../parts/route.js";
 import { count, named } from "../parts/words.js";
@@ -69,9 +69,49 @@ function WriteRecord({ topic }) {
   );
 }
 
+const AddPartitions = ({ name, partitions: { all } }) =>
+  h(
+    Action,
+    {
+      label: "Add partitions",
+      title: `Add partitions to ${name}`,
+      verb: "Add",
+      act: ({ partitions }) => told("POST", ["topics", name, "partitions"], { partitions: Number(partitions) }),
+    },
+    h(Field, {
+      label: "New total",
+      name: "partitions",
+      type: "number",
+      min: all + 1,
+      required: true,
+      hint: `It has ${count(all, "partition")}.`,
+    }),
+    h(Notice, null, "This cannot be undone. Keys then go to other partitions, and can overtake their older records."),
+    h(Command, { text: `topic grow -p TOTAL ${named(name)}` }),
+  );
+
+const EmptyTopic = ({ name }) =>
+  h(
+    Action,
+    {
+      label: "Empty",
+      kind: "danger",
+      title: `Empty ${name}`,
+      verb: "Delete all records",
+      confirm: name,
+      act: (fields) => told("DELETE", ["topics", name, "records"], fields),
+    },
+    h(
+      "p",
+      null,
+      "This deletes all records for good, also unread ones; there is no restore. The topic and its settings stay.",
+    ),
+    h(Command, { text: `topic trim --before end ${named(name)}` }),
+  );
+
 function DeleteTopic({ row }) {
   async function act(fields) {
-    const { message } = await change("DELETE", ["topics", row.name], fields);
+    const message = await told("DELETE", ["topics", row.name], fields);
     go(["topics"]);
     return message;
   }
@@ -90,7 +130,7 @@ function DeleteTopic({ row }) {
 
 function Tabbed({ name, tab = "partitions" }) {
   const result = useApi(["topics", name]);
-  const { topic: row, mayWrite, mayDelete, mayConfigure } = result.data ?? {};
+  const { topic: row, mayWrite, mayDelete, mayConfigure, mayGrow } = result.data ?? {};
   const tabs = ["Partitions", "Records", "Groups", "Settings", "History"].map((label) => [
     label,
     ["topics", name, label.toLowerCase()],
@@ -100,7 +140,8 @@ function Tabbed({ name, tab = "partitions" }) {
       Title,
       { name, parents: [["Topics", ["topics"]]], badges: row && healthOfMany(row.partitions) },
       mayWrite && h(WriteRecord, { topic: name }),
-      mayDelete && !row.internal && h(DeleteTopic, { row }),
+      mayGrow && !row.internal && h(AddPartitions, row),
+      mayDelete && !row.internal && [h(EmptyTopic, row), h(DeleteTopic, { row })],
     ),
     h(Tabs, { label: "Views of the topic", tabs, chosen: tab }),
     // A deleted topic still has its history.

@@ -95,7 +95,7 @@ public record QueueClients(Admin admin, Map<String, Object> connection) {
     }
 
     /** Polls until the member has got at least so many records. */
-    static List<ConsumerRecord<String, String>> take(KafkaShareConsumer<String, String> member, int count) {
+    public static List<ConsumerRecord<String, String>> take(KafkaShareConsumer<String, String> member, int count) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         await().atMost(BrokerCluster.PATIENCE)
                 .pollInSameThread()
