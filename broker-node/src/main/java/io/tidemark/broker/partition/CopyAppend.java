@@ -89,11 +89,7 @@ final class CopyAppend extends Work {
         if (!decided) {
             fail();
         }
-        if (!partition.work().stopped() && writer.hasStaged()) {
-            writer.releaseOnceWritten(batches::release);
-        } else {
-            batches.release();
-        }
+        writer.releaseOnceUnused(batches::release);
     }
 
     @Override

@@ -99,12 +99,7 @@ public final class FollowingPartition {
             @Override
             public void end() {
                 records = null;
-                Runnable written = room.counting(bytes, release);
-                if (writer.hasStaged() && !partition.work().stopped()) {
-                    writer.releaseOnceWritten(written);
-                } else {
-                    written.run();
-                }
+                writer.releaseOnceUnused(room.counting(bytes, release));
                 moved();
             }
 

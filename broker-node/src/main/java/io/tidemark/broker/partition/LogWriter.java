@@ -59,6 +59,15 @@ final class LogWriter {
         releaseAfterWrite.add(release);
     }
 
+    /** Like {@link #releaseOnceWritten}, for bytes that may not have been staged at all. */
+    void releaseOnceUnused(Runnable release) {
+        if (!work.stopped() && hasStaged()) {
+            releaseOnceWritten(release);
+        } else {
+            release.run();
+        }
+    }
+
     void releaseWritten() {
         releaseAfterWrite.forEach(Runnable::run);
         releaseAfterWrite.clear();

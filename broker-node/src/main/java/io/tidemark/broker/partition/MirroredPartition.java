@@ -97,11 +97,7 @@ public final class MirroredPartition {
             @Override
             public void end() {
                 runs = List.of();
-                if (writer.hasStaged() && !partition.work().stopped()) {
-                    writer.releaseOnceWritten(release);
-                } else {
-                    release.run();
-                }
+                writer.releaseOnceUnused(release);
                 advance();
             }
 

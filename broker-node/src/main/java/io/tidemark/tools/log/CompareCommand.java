@@ -107,9 +107,26 @@ final class CompareCommand implements Callable<Integer> {
             logStart = Math.max(logStart, replica.storedLogStart());
             compacted |= replica.files().compactedTo() > 0;
         }
-        return compacted
-                ? new RecordComparison(replicas, Math.max(from, logStart), end).run()
-                : compareBatches(replicas, from, end);
+        if (!compacted) {
+            Comparison batches = compareBatches(replicas, from, end);
+            if (batches.difference() == null || !hasThinnedBatch(replicas)) {
+                return batches;
+            }
+        }
+        return new RecordComparison(replicas, Math.max(from, logStart), end).run();
+    }
+
+    /** True for a copy of a compacted log. Two leaders may have copied the same offsets before and after that compaction. */
+    private static boolean hasThinnedBatch(List<ReplicaFiles> replicas) throws IOException {
+        for (ReplicaFiles replica : replicas) {
+            BatchCursor cursor = replica.files().batches(0);
+            for (Batch batch = cursor.next(); batch != null; batch = cursor.next()) {
+                if (batch.header().isThinned()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static Comparison compareBatches(List<ReplicaFiles> replicas, long from, long end) throws IOException {

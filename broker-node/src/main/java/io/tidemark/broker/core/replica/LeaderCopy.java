@@ -5,7 +5,7 @@ import io.tidemark.model.metadata.ErrorCode;
 
 /**
  * Decides what the leader of a copied partition appends (M9). Batches keep the offsets and leader epochs of their
- * source, and fillers cover the offsets between them (M12). The result depends on the source alone, not on who leads or
+ * source, and fillers cover the offsets between them (M12). In a restore the result depends on the source alone, not on who leads or
  * where requests end. So the log of every replica is a beginning of the same log, whatever elections happen (M10).
  */
 final class LeaderCopy {

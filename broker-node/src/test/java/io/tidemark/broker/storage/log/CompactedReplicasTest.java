@@ -124,4 +124,12 @@ class CompactedReplicasTest {
                 .startsWith("1 t-3: DIFFERENT")
                 .contains(words);
     }
+
+    @ParameterizedTest
+    @CsvSource({"a=1; b=1; a=2, 0", "c=1; b=1; a=2, 1"})
+    void copyOfACompactedSourceIsComparedByItsRecords(String other, String status) throws IOException {
+        TransactionalLog copy = compacted("a=1; b=1; a=2");
+        copy.log.cleaned().completeness.reset(0);
+        assertThat(compare(List.of(copy, new TransactionalLog(2).write(other)))).startsWith(status + " t-3: ");
+    }
 }
