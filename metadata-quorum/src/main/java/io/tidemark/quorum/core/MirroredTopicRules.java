@@ -23,7 +23,8 @@ final class MirroredTopicRules {
         String reason = topic.copied()
                 ? " is a copy of the mirror " + image.mirrors().of(topic.id()).name() + ", and cannot " + deed
                         + "; change it at the source, switch the mirror, or use 'tidemark mirror drop'"
-                : " is sealed for the switch of a mirror, and cannot " + deed + "; complete or undo that switch";
+                : " is sealed for the switch of a mirror, and cannot " + deed
+                        + "; complete or undo that switch, or use 'tidemark mirror unseal' if the other cluster is gone";
         return new Problem(ErrorCode.POLICY_VIOLATION, "the topic " + topic.name() + reason);
     }
 
