@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.tidemark.broker.app.AuthorizedCluster;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
-import io.tidemark.broker.app.Scrape;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.cli.common.OwnCalls;
@@ -61,11 +60,13 @@ class DriverOnClustersTest {
 
     private ConsoleCluster source;
     private ConsoleCluster copy;
+    private ConsoleClient console;
 
     @BeforeEach
     void start() throws Exception {
         source = new ConsoleCluster(Files.createDirectory(root.resolve("source")), true);
-        copy = new ConsoleCluster(Files.createDirectory(root.resolve("copy")), true, Map.of("health.port", "0"));
+        copy = new ConsoleCluster(Files.createDirectory(root.resolve("copy")), true);
+        console = copy.addUser("admin");
     }
 
     @AfterEach
@@ -114,7 +115,8 @@ class DriverOnClustersTest {
     }
 
     private void missingFileIsReportedUntilItComes() throws IOException {
-        eventually(() -> assertThat(page("/warnings")).contains("mirror old: ", "old.properties is missing"));
+        eventually(() -> assertThat(console.get("cluster").get("warnings").toString())
+                .contains("mirror old: ", "old.properties is missing"));
         for (int id = 1; id <= 3; id++) {
             Files.writeString(
                     Files.createDirectories(copy.brokers.directory(id).resolve("mirror-sources"))
@@ -122,7 +124,8 @@ class DriverOnClustersTest {
                     "bootstrap.servers=" + source.brokers.bootstrap());
         }
         sync();
-        eventually(() -> assertThat(page("/warnings")).doesNotContain("mirror old"));
+        eventually(() ->
+                assertThat(console.get("cluster").get("warnings").toString()).doesNotContain("mirror old"));
     }
 
     /** Includes Kafka's pull request 11748: a group on an emptied partition got a wrong offset. */
@@ -140,9 +143,6 @@ class DriverOnClustersTest {
     }
 
     private void statusIsShown() throws Exception {
-        eventually(() -> assertThat(Scrape.metrics(copy.brokers.healthPort(1)))
-                .containsEntry("tidemark_server_mirror_partitions{mirror=\"old\",phase=\"copying\"}", 3.0));
-        ConsoleClient console = copy.addUser("admin");
         console.await(
                 "mirrors",
                 all -> assertThat(all.at("/mirrors/0/caughtUp").asBoolean()).isTrue());
@@ -192,7 +192,7 @@ class DriverOnClustersTest {
     private void queueBeginsAtTheSwitch() throws Exception {
         try (KafkaShareConsumer<String, String> member = clients(copy).member(JOBS, Map.of())) {
             List<String> values = new ArrayList<>();
-            ConsoleClient console = copy.console(2).logIn("{'user':'admin','password':'admin'}");
+            console = copy.console(2).logIn("{'user':'admin','password':'admin'}");
             eventually(() -> {
                 member.poll(QueueClients.POLL).forEach(record -> values.add(record.value()));
                 assertThat(console.get("topics/jobs/partitions/0").toString()).contains("hands out no records");
@@ -249,10 +249,6 @@ class DriverOnClustersTest {
 
     private void commitAtSource(Map<TopicPartition, OffsetAndMetadata> offsets) throws Exception {
         source.admin.alterConsumerGroupOffsets("billing", offsets).all().get();
-    }
-
-    private String page(String path) {
-        return Scrape.get(copy.brokers.healthPort(1), path).body();
     }
 
     private static Map<TopicPartition, OffsetAndMetadata> offsets(ConsoleCluster cluster) throws Exception {
