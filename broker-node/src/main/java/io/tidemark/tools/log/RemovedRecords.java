@@ -33,6 +33,8 @@ final class RemovedRecords {
     private final Map<HashCode, Long> awaited = new HashMap<>();
 
     private long logEnd;
+    /** The end of the last thinned batch. Above {@link #compactedTo} the source of a copy has thinned it. */
+    private long thinnedTo;
 
     RemovedRecords(PartitionFiles files, long from) throws IOException {
         this.settledTo = files.settledTo();
@@ -40,6 +42,7 @@ final class RemovedRecords {
         BatchCursor cursor = files.batches(from);
         for (Batch batch = cursor.next(); batch != null; batch = cursor.next()) {
             logEnd = batch.header().nextOffset();
+            thinnedTo = batch.header().isThinned() ? logEnd : thinnedTo;
             if (batch.marker() != null) {
                 long producer = batch.header().producerId();
                 Long before = lastMarkers.put(producer, batch.header().baseOffset());
@@ -71,7 +74,7 @@ final class RemovedRecords {
 
     /** Notes that the replica lacks the record at which {@code other} is. Returns false if compaction cannot explain it. */
     boolean lacks(RecordReader other, Share share) {
-        if (other.offset() >= compactedTo || !other.compactable()) {
+        if (other.offset() >= Math.max(compactedTo, thinnedTo) || !other.compactable()) {
             return false;
         }
         // A follower that is still copying compacted batches may not have the later records yet (G1.37).
@@ -93,7 +96,7 @@ final class RemovedRecords {
 
     /** True if a record at this offset may still explain a missing one. */
     boolean awaitsAt(long offset) {
-        return offset < compactedTo && !awaited.isEmpty();
+        return offset < (thinnedTo > compactedTo ? logEnd : compactedTo) && !awaited.isEmpty();
     }
 
     int awaitedKeys() {

@@ -79,6 +79,13 @@ class MirroredPartitionTest {
     @BeforeEach
     void emptyCopy() throws IOException {
         disk.createDirectory(ROOT);
+        startBroker();
+        host = loop.create(ID, new LogName("t", 0), settings, ReplicaSettings.defaults(1));
+        configure(Mirror.Phase.COPYING, Map.of());
+        elect(1, CopyState.MIRRORED);
+    }
+
+    private DataDirectory startBroker() throws IOException {
         DataDirectory directory = DataDirectory.open(disk, ROOT, new MemoryOffsetIndex(), "boot", "run");
         directory.startLoading();
         LogStore logs = new LogStore(directory, ROOT, room, (log, problem) -> {});
@@ -90,8 +97,19 @@ class MirroredPartitionTest {
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         loop.sources(source);
         loop.transactions(new SilentCoordinators());
-        host = loop.create(ID, new LogName("t", 0), settings, ReplicaSettings.defaults(1));
-        configure(Mirror.Phase.COPYING, Map.of());
+        return directory;
+    }
+
+    private void crashAndRecover() throws IOException {
+        waitFor(1_000);
+        DataDirectory directory = startBroker();
+        loop.recovered(
+                ID,
+                host.name(),
+                settings,
+                ReplicaSettings.defaults(1),
+                directory.openLog(directory.logs().get(0), settings.log()));
+        host = loop.host(ID);
         elect(1, CopyState.MIRRORED);
     }
 
@@ -328,17 +346,12 @@ class MirroredPartitionTest {
         source.start = 10;
         copyFor(1);
         assertThat(host.progress().logStart()).as("a switch believes at once").isEqualTo(10);
-        changeLeader();
+        crashAndRecover();
         source.start = 20;
         copied(5);
         copied(5);
-        DataDirectory directory = DataDirectory.open(disk, ROOT, new MemoryOffsetIndex(), "boot", "next run");
-        directory.startLoading();
-        assertThat(directory
-                        .openLog(directory.logs().get(0), settings.log())
-                        .log()
-                        .logEndOffset())
-                .isEqualTo(30);
+        crashAndRecover();
+        assertThat(host.progress().logEnd()).isEqualTo(30);
     }
 
     @Test
