@@ -35,7 +35,7 @@
 #                     accepts acks=all, and the controllers still have a majority; shows the affected partitions
 #   roll [--only brokers|controllers] [--timeout S] [N...]  restarts all nodes, or the nodes N, one at a time and the
 #                     active controller last. Stops at a node that is not safe to stop, or if the cluster is not healthy
-#                     again within S seconds (60). Exit status 1 if a node was not restarted
+#                     again within S, such as 90 or 2m (60). Exit status 1 if a node was not restarted
 #   kill N            kills a node (SIGKILL)
 #   pause N           suspends a node's process (SIGSTOP)
 #   resume N          continues a paused node (SIGCONT)

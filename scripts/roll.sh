@@ -32,7 +32,7 @@ roll() {
     elif ! (on_nodes start -- "$id"); then
       problem="node $id is stopped and did not start"
     elif ! health --wait "$timeout"; then
-      problem="the cluster was not healthy $timeout s after the restart of node $id"
+      problem="the cluster was not healthy within --timeout $timeout after the restart of node $id"
       told[$id]="restarted in $((SECONDS - since)) s, not healthy"
     else
       told[$id]="restarted, healthy after $((SECONDS - since)) s"

@@ -15,13 +15,15 @@ import io.tidemark.cli.mirror.MirrorCommands;
 import io.tidemark.cli.record.Consume;
 import io.tidemark.cli.record.Produce;
 import io.tidemark.cli.topic.TopicCommands;
+import io.tidemark.node.Moment;
 import io.tidemark.node.Position;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.TerminalStream;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.TreeMap;
@@ -69,9 +71,10 @@ public final class CliMain implements Terminal.Owner {
         String terminals = System.getProperty("tidemark.terminals", "");
         Terminal terminal = new Terminal(
                 System.in,
-                new PrintStream(
-                        new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16), false, UTF_8),
-                new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8),
+                TerminalStream.of(
+                        new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16),
+                        terminals.contains("1")),
+                TerminalStream.of(new FileOutputStream(FileDescriptor.err), terminals.contains("2")),
                 System.getenv(),
                 terminals.contains("0") && terminals.contains("2"),
                 terminals.contains("2"));
@@ -106,6 +109,7 @@ public final class CliMain implements Terminal.Owner {
                 .setUsageHelpLongOptionsMaxWidth(32)
                 .registerConverter(
                         Position.class, text -> Position.parse(text, ZoneId.systemDefault(), CliMain::wrongValue))
+                .registerConverter(Duration.class, CliMain::timeout)
                 .setParameterExceptionHandler((wrong, words) -> {
                     terminal.note("tidemark: " + wrong.getMessage());
                     CommandLine command = wrong.getCommandLine();
@@ -126,6 +130,14 @@ public final class CliMain implements Terminal.Owner {
                     }
                     return failure instanceof Failure own ? own.status : 1;
                 });
+    }
+
+    private static Duration timeout(String text) {
+        try {
+            return Moment.timeout(text);
+        } catch (IllegalArgumentException e) {
+            throw wrongValue(e.getMessage());
+        }
     }
 
     /** Java 25 crashes while it writes the class archive if a method reference names this constructor of picocli. */

@@ -50,6 +50,15 @@ public record Moment(long timeMs, long endMs) {
         return AGO.matcher("-" + text).matches() ? Optional.of(duration(text)) : Optional.empty();
     }
 
+    /** Reads the value of an option such as {@code --timeout}: seconds, or a {@link #length}. Throws IllegalArgumentException. */
+    public static Duration timeout(String text) {
+        return text.matches("-?\\d{1,18}")
+                ? Duration.ofSeconds(Long.parseLong(text))
+                : length(text)
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "'" + text + "' is no length of time; give seconds, or a time such as 2m or 1h30m"));
+    }
+
     private static Moment of(Instant from, ChronoUnit precision) {
         long ms = from.toEpochMilli();
         return new Moment(ms, ms + precision.getDuration().toMillis() - 1);

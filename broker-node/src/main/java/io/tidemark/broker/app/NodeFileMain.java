@@ -8,11 +8,13 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.node.FileWarnings;
 import io.tidemark.node.HttpProbe;
+import io.tidemark.node.Moment;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.status.StatusMain;
 import io.tidemark.tls.Operator;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -66,6 +68,7 @@ public final class NodeFileMain {
     public static void main(String[] arguments) {
         ProcessStart.begin();
         System.exit(new CommandLine(new NodeFileMain())
+                .registerConverter(Duration.class, Moment::timeout)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     System.err.println("tidemark: " + failure.getMessage());
                     return 1;
@@ -92,8 +95,12 @@ public final class NodeFileMain {
     @Command(name = "safe-to-stop", description = "Shows whether clients and the quorum can do without these nodes.")
     int safeToStop(
             @Parameters(paramLabel = "N", arity = "1..*") List<Integer> ids,
-            @Option(names = "--wait", paramLabel = "SECONDS", description = "waits at most this long until they can")
-                    int seconds)
+            @Option(
+                            names = "--wait",
+                            paramLabel = "TIME",
+                            defaultValue = "0",
+                            description = "waits at most this long until they can")
+                    Duration patience)
             throws IOException, InterruptedException {
         NodeFileCluster cluster = find();
         Set<Integer> known = new TreeSet<>(cluster.brokerIds());
@@ -105,7 +112,7 @@ public final class NodeFileMain {
         // Without an answer about the brokers, each node may be one.
         return report(
                 cluster,
-                "--wait=" + seconds,
+                "--wait=" + patience.toSeconds(),
                 "--safe-to-stop",
                 list(ids),
                 "--brokers",

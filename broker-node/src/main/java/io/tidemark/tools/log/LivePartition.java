@@ -13,6 +13,7 @@ import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.HttpProbe;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -92,10 +93,10 @@ final class LivePartition {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
+            paramLabel = "TIME",
             defaultValue = "600",
-            description = "time to wait for the brokers (600)")
-    private long timeoutS;
+            description = "time to wait for the brokers (10m)")
+    private Duration timeout;
 
     @Parameters(index = "0", paramLabel = "TOPIC")
     private String topic;
@@ -178,8 +179,8 @@ final class LivePartition {
             if (busy.isEmpty()) {
                 return answers;
             }
-            if (System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(timeoutS)) {
-                throw new IOException("brokers " + busy + " are not done after " + timeoutS
+            if (System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(timeout.toSeconds())) {
+                throw new IOException("brokers " + busy + " are not done after " + timeout.toSeconds()
                         + " s. They go on, which this shows: " + ClusterCommand.of("why " + arguments()));
             }
         }

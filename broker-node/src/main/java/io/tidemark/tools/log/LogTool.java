@@ -1,5 +1,6 @@
 package io.tidemark.tools.log;
 
+import io.tidemark.node.Moment;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -7,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -42,7 +44,7 @@ public final class LogTool implements Runnable {
 
     /** Returns the exit status. */
     public static int run(PrintStream out, PrintStream err, String... arguments) {
-        CommandLine command = new CommandLine(new LogTool(out, err));
+        CommandLine command = new CommandLine(new LogTool(out, err)).registerConverter(Duration.class, Moment::timeout);
         command.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
         command.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
         command.setExecutionExceptionHandler((problem, failed, parsed) -> {

@@ -2,6 +2,7 @@ package io.tidemark.quorum.inspect;
 
 import io.tidemark.node.Moment;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.TerminalStream;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -63,10 +64,9 @@ public final class MetadataLogMain implements Runnable {
     /** The script that starts this program knows which streams are terminals, and sets system properties. */
     public static void main(String[] arguments) {
         ProcessStart.begin();
-        PrintStream out = new PrintStream(
+        PrintStream out = TerminalStream.of(
                 new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16),
-                false,
-                StandardCharsets.UTF_8);
+                Boolean.getBoolean("tidemark.terminal.out"));
         int status = run(
                 out,
                 System.err,

@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.ClusterCommand;
+import io.tidemark.node.Moment;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.Versions;
@@ -18,6 +19,7 @@ import io.tidemark.quorum.ratis.QuorumAdmin;
 import io.tidemark.tls.Operator;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -84,9 +86,9 @@ public final class StatusMain implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
+            paramLabel = "TIME",
             description = "with --health or --safe-to-stop: wait for a good answer, at most this long")
-    private int waitSeconds;
+    private Duration patience = Duration.ZERO;
 
     @Option(
             names = "--safe-to-stop",
@@ -128,7 +130,9 @@ public final class StatusMain implements Callable<Integer> {
 
     /** Returns the exit status. */
     public static int run(PrintStream out, String... arguments) {
-        return new CommandLine(new StatusMain(out)).execute(arguments);
+        return new CommandLine(new StatusMain(out))
+                .registerConverter(Duration.class, Moment::timeout)
+                .execute(arguments);
     }
 
     @Override
@@ -201,7 +205,7 @@ public final class StatusMain implements Callable<Integer> {
     }
 
     private int health() throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience.toSeconds());
         ClusterStatus status = look(HEALTH_TIMEOUT_MS);
         while (!status.problems().isEmpty() && System.nanoTime() < deadline) {
             TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
@@ -218,7 +222,7 @@ public final class StatusMain implements Callable<Integer> {
     }
 
     private int safeToStop() throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience.toSeconds());
         SafeToStop answer = askAboutStop();
         while (!answer.safe() && System.nanoTime() < deadline) {
             TimeUnit.MILLISECONDS.sleep(ASK_ABOUT_STOP_AGAIN_MS);
