@@ -240,6 +240,33 @@
       <artifactId>jose4j</artifactId>
       <version>0.9.7</version>
     </dependency>
+    <!-- Records with schemas. Only the parsers and Avro's decoder are used, without container files or generated code. -->
+    <dependency>
+      <groupId>org.apache.avro</groupId>
+      <artifactId>avro</artifactId>
+      <version>1.12.2</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.squareup.wire</groupId>
+      <artifactId>wire-schema-jvm</artifactId>
+      <version>7.2.2</version>
+      <exclusions>
+        <exclusion>
+          <groupId>com.squareup</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>javapoet</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Stores in S3; sts serves the roles of profiles and pods. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -5,7 +5,8 @@
 # usage: scripts/dev/ecosystem.sh [--flink] [--only PROGRAM]... [--out FILE] [--inventory FILE] [--keep DIR]
 #
 #   --flink           runs Flink too, which is left out by default
-#   --only PROGRAM    spring, spring-transactions, streams, streams-group, connect, mirror or flink; may be repeated
+#   --only PROGRAM    spring, spring-transactions, streams, streams-group, connect, mirror, flink or registry; may be
+#                     repeated. The last one runs Apicurio Registry, and needs npm and Java 21
 #   --out FILE        runs all programs and writes the table of results to FILE (docs/internals/libraries.md is made so)
 #   --inventory FILE  another cluster than config/local-3x3.conf; it is started in a temporary directory and removed
 #   --keep DIR        where logs go (default: target/ecosystem)
@@ -16,7 +17,7 @@ set -euo pipefail
 source "$(dirname "$0")/../lib.sh"
 
 HERE=$ROOT/scripts/dev/ecosystem
-PROGRAMS=(spring spring-transactions streams streams-group connect mirror flink)
+PROGRAMS=(spring spring-transactions streams streams-group connect mirror flink registry)
 only=()
 flink=
 out=
@@ -41,6 +42,7 @@ done
 [[ ${#only[@]} -gt 0 ]] || only=(spring spring-transactions streams streams-group connect mirror)
 runs() { [[ " ${only[*]} " == *" $1 "* ]]; }
 [[ -z $flink$out ]] || runs flink || only+=(flink)
+[[ -z $out ]] || only+=(registry)
 
 title_of() {
   case $1 in
@@ -49,6 +51,7 @@ title_of() {
     streams-group) echo "Kafka Streams $(version_of kafka streams), streams group" ;;
     connect) echo "Kafka Connect $(version_of kafka)" ;;
     mirror) echo "MirrorMaker 2, $(version_of kafka)" ;;
+    registry) echo "Apicurio Registry $(version_of apicurio registry)" ;;
     flink) echo "Flink $(version_of flink flink), connector $(version_of connector flink)" ;;
   esac
 }
@@ -67,6 +70,12 @@ if runs streams-group; then fetch_libraries "$HERE/streams" "Kafka Streams"; fi
 
 mkdir -p "$keep"
 work=$(mktemp -d "${TMPDIR:-/tmp}/tidemark-ecosystem.XXXXXX")
+if runs registry; then
+  fetch_libraries "$HERE/registry" "Apicurio Registry"
+  export REGISTRY_HOME=$HERE/registry REGISTRY_URL=http://127.0.0.1:$((18000 + RANDOM % 900))/apis/ccompat/v7
+  printf '\nset broker schema.registry.url=%s\n' "$REGISTRY_URL" | cat "$inventory" - >"$work/registry.conf"
+  inventory=$work/registry.conf
+fi
 cluster=("$ROOT/scripts/cluster.sh" --inventory "$inventory" --data "$work/cluster")
 other=
 

@@ -58,6 +58,7 @@ class ArchitectureTest {
                     CONSOLE,
                     ALL + "cli",
                     ALL + "junit",
+                    ALL + "schema",
                     ALL + "store",
                     ALL + "mirror",
                     ALL + "backup");
@@ -399,7 +400,7 @@ class ArchitectureTest {
 
     @Test
     void commandIsOnlyAClientAndTheTestLibraryNeedsOnlyJunit() {
-        usesBelow(ALL, "cli", "config", "model", "node", "tls", "store", "backup", "mirror")
+        usesBelow(ALL, "cli", "config", "model", "node", "tls", "store", "backup", "mirror", "schema")
                 .check(MAIN);
         usesBelow(ALL, "mirror", "model", "backup").check(MAIN);
         onlyIn(ALL + "cli..", ALL + "cli..").check(MAIN);
@@ -422,6 +423,13 @@ class ArchitectureTest {
                 .allSatisfy(subject -> usesBelow(ALL + "cli.", subject.getRelativeName(), "common")
                         .check(MAIN));
         onlyIn(ALL + "cli", ALL + "cli").check(MAIN);
+    }
+
+    @Test
+    void schemasStandAlone() {
+        usesBelow(ALL, "schema", "config", "model", "tls").check(MAIN);
+        onlyIn("org.apache.avro..", ALL + "schema").check(MAIN);
+        onlyIn("com.squareup..", ALL + "schema").check(MAIN);
     }
 
     @Test

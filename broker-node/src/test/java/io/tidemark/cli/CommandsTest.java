@@ -12,12 +12,14 @@ import io.tidemark.junit.Api;
 import io.tidemark.junit.KafkaError;
 import io.tidemark.junit.Tidemark;
 import io.tidemark.junit.TidemarkCluster;
+import io.tidemark.schema.RecordedRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -126,6 +128,33 @@ class CommandsTest {
         run(0, "produce json --json --keep-partitions -z zstd -X request.timeout.ms=60000", lines);
         assertThat(run(0, "consume json --until end --json").out).isEqualTo(lines);
         assertThat(read("json --until end -K :")).isEqualTo("null:\\xff\\x00 :ä\\n\\x1b😀 \\x80:null");
+    }
+
+    @Test
+    void objectIsWrittenAsItStands() {
+        cluster.createTopic("objects");
+        run(0, "produce objects --json --timeout 2m", "{\"key\":[\"ä\"], \"value\": {\"sum\": 1.10,\"in\":{}} }");
+        assertThat(read("objects --until end -K = --timeout 90")).isEqualTo("[\"ä\"]={\"sum\": 1.10,\"in\":{}}");
+        assertThat(run(2, "topic list --timeout soon").err).contains("such as 2m");
+    }
+
+    @Test
+    void registryTurnsRecordsIntoJson() throws IOException {
+        cluster.createTopic("avro");
+        try (RecordedRegistry registry = new RecordedRegistry()) {
+            String avro = "\"valueBase64\":\"" + Base64.getEncoder().encodeToString(registry.record("Avro")) + "\"";
+            run(0, "produce avro --json", "{" + avro + "}", "{\"valueBase64\":\"AAAAAGP/\"}");
+            registry.requireLogin("ann:secret");
+            String decoding = "consume avro --until end -X schema.registry.basic.auth.user.info=ann:secret --registry "
+                    + registry.url();
+            Run text = run(0, decoding);
+            assertThat(text.out.lines()).containsExactly(registry.json(), "\\x00\\x00\\x00\\x00c\\xff");
+            assertThat(text.err).contains("offset 1 of avro-0", "schema 99: the registry does not have it");
+            assertThat(run(0, decoding + " --json").out).contains("\"value\":" + registry.json());
+            assertThat(read("avro --until end --json")).contains(avro);
+            assertThat(run(2, "consume avro --registry http://ann:secret@127.0.0.1").err)
+                    .doesNotContain("secret");
+        }
     }
 
     @Test

@@ -146,7 +146,11 @@ class ConsoleAccessTest {
                                     .all()
                                     .get(),
                             "topics/orders/settings"),
-                    reads((admin, user) -> consume(user), "topics/orders/records", "topics/orders/records/0/0"),
+                    reads(
+                            (admin, user) -> consume(user),
+                            "topics/orders/records",
+                            "topics/orders/records/0/0",
+                            "topics/orders/records/0/0/schemas"),
                     reads(
                             (admin, user) -> admin.describeConsumerGroups(List.of("billing"))
                                     .all()
@@ -279,7 +283,7 @@ class ConsoleAccessTest {
     }
 
     static List<Routes.Route> routes() {
-        return new Routes(new Backend(0, null, null, null, null, null, null, null), null).all();
+        return new Routes(new Backend(0, null, null, null, null, null, null, null, null), null).all();
     }
 
     private static void consume(String user) {

@@ -163,7 +163,7 @@ class ConsoleApiTest {
         cluster.topic("long", 1);
         String value = "x" + "ä".repeat(65_534) + "needle";
         try (KafkaProducer<String, String> producer = cluster.producer(Map.of())) {
-            producer.send(new ProducerRecord<>("long", "\0\0\0\0\7avro", value));
+            producer.send(new ProducerRecord<>("long", "\0\0\0\0\7{}", value));
         }
         JsonNode record = console.records("long", "contains=needle").get(0);
         assertThat(record.at("/value/text").asText()).isEqualTo(value.substring(0, 32_768));

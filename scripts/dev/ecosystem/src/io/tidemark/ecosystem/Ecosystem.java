@@ -21,6 +21,7 @@ public final class Ecosystem {
             case "streams-group" -> new Streams(true);
             case "connect" -> new Connect();
             case "mirror" -> new Mirror(otherCluster);
+            case "registry" -> new Registry();
             default -> throw new IllegalArgumentException("there is no program " + name);
         };
     }

@@ -42,6 +42,7 @@ public record BrokerConfig(
         long controlledShutdownMaxWaitMs,
         HealthConfig health,
         ConsoleConfig console,
+        SchemaRegistryConfig schemaRegistry,
         SecurityConfig security,
         KeyValues shown) {
 
@@ -101,6 +102,7 @@ public record BrokerConfig(
                 reader.number("controlled.shutdown.max.wait.ms"),
                 health(reader, listeners, security),
                 ConsoleConfig.read(reader, listeners, security),
+                SchemaRegistryConfig.read(reader),
                 security,
                 reader.shown(roles));
     }

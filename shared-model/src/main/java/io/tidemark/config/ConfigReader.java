@@ -109,14 +109,7 @@ public final class ConfigReader {
     KeyValues shown(Set<NodeRole> roles) {
         Map<String, String> given = new TreeMap<>(values);
         given.keySet().removeIf(key -> !KnownKeys.readBy(roles, key));
-        given.replaceAll((key, value) -> SecurityKeys.find(key)
-                        .or(() -> Keys.all().stream()
-                                .filter(row -> row.name().equals(key))
-                                .findAny())
-                        .filter(Key::sensitive)
-                        .isPresent()
-                ? "[hidden]"
-                : value);
+        given.replaceAll((key, value) -> SecurityKeys.isSecret(key) ? "[hidden]" : value);
         return new KeyValues(roles, given, computed);
     }
 

@@ -24,6 +24,11 @@ final class KeyRow {
         this.choices = choices;
     }
 
+    /** A key of any type, without a default. */
+    static KeyRow of(String name, Key.Type type) {
+        return new KeyRow(name, type, null, null, List.of());
+    }
+
     static KeyRow flag(String name, boolean standard) {
         return new KeyRow(name, Key.Type.BOOLEAN, String.valueOf(standard), null, List.of());
     }

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -35,6 +36,7 @@ public final class Keys {
         add(Set.of(NodeRole.BROKER), connections());
         add(Set.of(NodeRole.BROKER), TransactionKeys.rows());
         add(Set.of(NodeRole.BROKER), ConsoleConfig.rows());
+        add(Set.of(NodeRole.BROKER), SchemaRegistryConfig.rows());
         add(Set.of(NodeRole.CONTROLLER), controllers());
         add(Set.of(), requests());
     }
@@ -44,6 +46,10 @@ public final class Keys {
     /** Returns all keys. Among keys for the same setting in different units, the finest unit comes first. */
     public static Collection<Key> all() {
         return Collections.unmodifiableCollection(TABLE.values());
+    }
+
+    static Optional<Key> find(String name) {
+        return Optional.ofNullable(TABLE.get(name));
     }
 
     /** Returns the key. Throws IllegalArgumentException if the table does not contain it. */

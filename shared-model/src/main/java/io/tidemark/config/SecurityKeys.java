@@ -23,4 +23,9 @@ public final class SecurityKeys {
         String general = MECHANISM.matcher(ListenerKeys.general(name)).replaceFirst("");
         return Optional.ofNullable(KafkaKeys.security().get(general));
     }
+
+    /** True if a node reads this key, and its value is a secret. */
+    public static boolean isSecret(String name) {
+        return find(name).or(() -> Keys.find(name)).filter(Key::sensitive).isPresent();
+    }
 }

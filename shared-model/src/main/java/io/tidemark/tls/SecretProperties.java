@@ -1,7 +1,6 @@
 package io.tidemark.tls;
 
 import io.tidemark.config.ConfigException;
-import io.tidemark.config.Key;
 import io.tidemark.config.References;
 import io.tidemark.config.SavedText;
 import io.tidemark.config.SecurityConfig;
@@ -91,8 +90,7 @@ public final class SecretProperties {
     }
 
     private static boolean isSecret(String key, String value) {
-        if (SecurityKeys.find(key).filter(Key::sensitive).isEmpty()
-                || PUBLIC.matcher(key).matches()) {
+        if (!SecurityKeys.isSecret(key) || PUBLIC.matcher(key).matches()) {
             return false;
         }
         String clear = References.REFERENCE.matcher(value).replaceAll("");

@@ -19,6 +19,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.node.DiskReserve;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.schema.SchemaRegistry;
 import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
 import java.util.List;
@@ -152,7 +153,8 @@ public final class Broker {
                         network.relay("console-users", partitions),
                         network.relay("console", partitions),
                         quorum.link(),
-                        link)));
+                        link,
+                        SchemaRegistry.of(config.schemaRegistry(), Backend.REGISTRY_PATIENCE))));
         parts.add(new InService(
                 broker,
                 threads,

@@ -60,8 +60,11 @@ public abstract class ClientCommand implements Callable<Integer> {
             description = "the inventory's data directory, if that is not data/NAME")
     private String data;
 
-    @Option(names = "--timeout", paramLabel = "SECONDS", description = "longest wait for the cluster (30)")
-    private int timeoutSeconds = 30;
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            description = "longest wait for the cluster, such as 90s or 2m (30s)")
+    private Duration timeout = Duration.ofSeconds(30);
 
     @Option(names = "--json", description = "JSON in place of text")
     protected boolean json;
@@ -87,12 +90,11 @@ public abstract class ClientCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws IOException {
         terminal = Terminal.of(spec);
-        if (timeoutSeconds < 1 || timeoutSeconds > 86_400) {
+        if (timeout.toSeconds() < 1 || timeout.toSeconds() > 86_400) {
             throw Failure.ofUsage("--timeout needs 1 to 86400 seconds");
         }
         checkUsage();
-        try (Cluster cluster =
-                Cluster.connect(settings(), "with -b HOST:PORT", Duration.ofSeconds(timeoutSeconds), terminal)) {
+        try (Cluster cluster = Cluster.connect(settings(), "with -b HOST:PORT", timeout, terminal)) {
             run(cluster);
         }
         return 0;

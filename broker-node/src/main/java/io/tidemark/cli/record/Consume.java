@@ -83,6 +83,9 @@ public final class Consume extends ClientCommand {
     @Mixin
     private RecordFormat format;
 
+    @Mixin
+    private Decoding decoding;
+
     private final AtomicLong printed = new AtomicLong();
     private final boolean toFile = Files.isRegularFile(Path.of("/dev/stdout"));
     /** True while the consumer has partitions. Without any, it would seem to have reached all limits. */
@@ -90,6 +93,7 @@ public final class Consume extends ClientCommand {
 
     @Override
     protected void checkUsage() {
+        decoding.checkUsage();
         if (group != null && choice.isGiven()) {
             throw Failure.ofUsage(
                     "--group and --partition exclude each other, because the group assigns the partitions");
@@ -116,6 +120,7 @@ public final class Consume extends ClientCommand {
             terminal.note("--from is in the future: "
                     + Instant.ofEpochMilli(from.time().timeMs()));
         }
+        decoding.open(cluster);
         Limits limits = new Limits(cluster, partitions, until, isolation);
         // Progress is shown only if the records go to a file: on the same terminal they would break its line.
         try (Interruption interruption = new Interruption();
@@ -165,10 +170,11 @@ public final class Consume extends ClientCommand {
                 if (record.offset() >= limit || printed.get() == most) {
                     break;
                 }
+                Decoding.Texts decoded = decoding.of(record, terminal);
                 if (json) {
-                    terminal.out().println(RecordJson.of(record));
+                    terminal.out().println(RecordJson.of(record, decoded));
                 } else {
-                    format.print(record, terminal.out());
+                    format.print(record, decoded, terminal.out());
                 }
                 printed.incrementAndGet();
                 next = record.offset() + 1;

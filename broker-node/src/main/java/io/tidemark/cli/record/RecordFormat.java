@@ -1,7 +1,5 @@
 package io.tidemark.cli.record;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.tidemark.cli.common.Text;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -29,7 +27,7 @@ final class RecordFormat {
         return separator != null || verbose || raw;
     }
 
-    void print(ConsumerRecord<byte[], byte[]> record, PrintStream out) {
+    void print(ConsumerRecord<byte[], byte[]> record, Decoding.Texts decoded, PrintStream out) {
         if (verbose) {
             out.print(record.partition() + "@" + record.offset() + "\t" + Instant.ofEpochMilli(record.timestamp())
                     + "\t");
@@ -38,16 +36,18 @@ final class RecordFormat {
             }
         }
         if (verbose || separator != null) {
-            print(record.key(), out);
+            print(record.key(), decoded.key(), out);
             out.print(separator == null ? "\t" : separator.replace("\\t", "\t"));
         }
-        print(record.value(), out);
+        print(record.value(), decoded.value(), out);
         out.write('\n');
     }
 
-    private void print(byte[] bytes, PrintStream out) {
-        if (!raw) {
-            out.writeBytes(Text.printable(bytes).getBytes(UTF_8));
+    private void print(byte[] bytes, String json, PrintStream out) {
+        if (json != null) {
+            out.print(json);
+        } else if (!raw) {
+            out.print(Text.printable(bytes));
         } else if (bytes != null) {
             out.writeBytes(bytes);
         }

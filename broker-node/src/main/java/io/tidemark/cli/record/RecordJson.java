@@ -13,6 +13,7 @@ import io.tidemark.cli.common.Text;
 import io.tidemark.model.codec.Json;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ final class RecordJson {
 
     private RecordJson() {}
 
-    static String of(ConsumerRecord<byte[], byte[]> record) {
+    static String of(ConsumerRecord<byte[], byte[]> record, Decoding.Texts decoded) {
         Map<String, Object> object = Table.object(
                 "topic",
                 record.topic(),
@@ -48,19 +49,21 @@ final class RecordJson {
                 record.offset(),
                 "timestamp",
                 record.timestamp() < 0 ? null : record.timestamp());
-        put(object, "key", record.key());
-        put(object, "value", record.value());
+        put(object, "key", record.key(), decoded.key());
+        put(object, "value", record.value(), decoded.value());
         List<Object> headers = new ArrayList<>();
         for (Header header : record.headers()) {
-            headers.add(put(Table.object("key", header.key()), "value", header.value()));
+            headers.add(put(Table.object("key", header.key()), "value", header.value(), null));
         }
         object.put("headers", headers);
         return Json.of(object);
     }
 
-    private static Map<String, Object> put(Map<String, Object> object, String field, byte[] bytes) {
+    private static Map<String, Object> put(Map<String, Object> object, String field, byte[] bytes, String json) {
         String text = bytes == null ? null : Text.decoded(bytes);
-        if (bytes != null && text == null) {
+        if (json != null) {
+            object.put(field, new Json.Raw(json));
+        } else if (bytes != null && text == null) {
             object.put(field + BASE64, Base64.getEncoder().encodeToString(bytes));
         } else {
             object.put(field, text);
@@ -72,7 +75,7 @@ final class RecordJson {
     static ProducerRecord<byte[], byte[]> parse(String topic, byte[] line) throws IOException {
         try (JsonParser parser = JSON.createParser(line)) {
             parser.nextToken();
-            Fields record = new Fields(parser);
+            Fields record = new Fields(parser, line);
             require(parser.nextToken() == null, "each record needs a line of its own");
             return new ProducerRecord<>(
                     topic, record.partition, record.timestamp, record.key, record.value, record.headers);
@@ -90,12 +93,14 @@ final class RecordJson {
     /** The fields of a record or of a header. */
     private static final class Fields {
         private final List<Header> headers = new ArrayList<>();
+        private final byte[] line;
         private Integer partition;
         private Long timestamp;
         private byte[] key;
         private byte[] value;
 
-        Fields(JsonParser parser) throws IOException {
+        Fields(JsonParser parser, byte[] line) throws IOException {
+            this.line = line;
             require(parser.isExpectedStartObjectToken(), "expected an object such as {\"key\":\"k\",\"value\":\"v\"}");
             Set<String> given = new HashSet<>();
             for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
@@ -124,7 +129,7 @@ final class RecordJson {
                     isNull || parser.isExpectedStartArrayToken(),
                     "\"headers\" must be a list of objects with key and value");
             while (!isNull && parser.nextToken() != JsonToken.END_ARRAY) {
-                Fields header = new Fields(parser);
+                Fields header = new Fields(parser, line);
                 require(header.key != null, "a header needs a key");
                 headers.add(new RecordHeader(new String(header.key, UTF_8), header.value));
             }
@@ -135,8 +140,18 @@ final class RecordJson {
             return parser;
         }
 
-        private static byte[] bytes(JsonParser parser, String field) throws IOException {
-            require(parser.hasToken(JsonToken.VALUE_STRING), "\"" + field + "\" must be a string or null");
+        /** An object or a list keeps its bytes, so that no number is rounded. */
+        private byte[] bytes(JsonParser parser, String field) throws IOException {
+            if (parser.currentToken().isStructStart() && !field.endsWith(BASE64)) {
+                int from = (int) parser.currentTokenLocation().getByteOffset();
+                require(from >= 0, "the line is not UTF-8");
+                return Arrays.copyOfRange(line, from, (int)
+                        parser.skipChildren().currentLocation().getByteOffset());
+            }
+            require(
+                    parser.hasToken(JsonToken.VALUE_STRING),
+                    "\"" + field + "\" must be a string" + (field.endsWith(BASE64) ? "" : ", an object, a list")
+                            + " or null");
             return field.endsWith(BASE64)
                     ? Base64.getDecoder().decode(parser.getText())
                     : parser.getText().getBytes(UTF_8);

@@ -18,10 +18,12 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.Position;
+import io.tidemark.schema.SchemaRegistry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.kafka.common.IsolationLevel;
@@ -48,20 +50,32 @@ final class RecordApi {
      * @param left the number of offsets up to the present end, in the partitions that could be read
      * @param pauseMs above 0 if a quota has interrupted the search, which can go on after this time
      * @param problems of the partitions that could not be read in full
+     * @param undecoded the number of records that were searched only as bytes, although they seem to have a schema
+     * @param undecodedWhy the reason for one of these, or null
      */
-    record Page(List<Shown> records, String cursor, long scanned, long left, long pauseMs, List<String> problems) {}
+    record Page(
+            List<Shown> records,
+            String cursor,
+            long scanned,
+            long left,
+            long pauseMs,
+            List<String> problems,
+            long undecoded,
+            String undecodedWhy) {}
 
     /** The offsets of thousands of partitions would not fit into an address, so the broker keeps them. */
     private record Cursor(TopicId topic, long[] offsets) {}
 
     private final KafkaCalls kafka;
+    private final Optional<SchemaRegistry> registry;
     private final Cache<String, Cursor> cursors = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(CURSOR_BYTES)
             .weigher((String id, Cursor cursor) -> 256 + Long.BYTES * cursor.offsets().length)
             .build();
 
-    RecordApi(KafkaCalls kafka) {
+    RecordApi(KafkaCalls kafka, Optional<SchemaRegistry> registry) {
+        this.registry = registry;
         this.kafka = kafka;
     }
 
@@ -93,7 +107,7 @@ final class RecordApi {
             positions.replaceAll(
                     (partition, next) -> Math.max(next, ends.getOrDefault(partition, 0L) + start.offset()));
         }
-        Scan scan = new Scan(lookup, filter, newest);
+        Scan scan = new Scan(lookup, filter, newest, registry);
         scan.read(positions, ends);
         return new Page(
                 scan.page(),
@@ -101,7 +115,9 @@ final class RecordApi {
                 scan.scanned(),
                 scan.left(),
                 user.pauseMs(),
-                sentences(topic, problems));
+                sentences(topic, problems),
+                scan.undecoded(),
+                scan.undecodedWhy());
     }
 
     private Map<Integer, Long> resume(String id, TopicState topic) {
@@ -137,7 +153,10 @@ final class RecordApi {
         return sentences;
     }
 
-    Response download(User user, Request request) {
+    /** The record that a path names, in a topic that the user may read. */
+    private record Address(OffsetLookup lookup, String name, int partition, long offset) {}
+
+    private Address address(User user, Request request) {
         TopicState topic = user.needTopic(AclOperation.READ, request.path().get(1));
         PartitionState state = Placement.find(topic, request.numberAt(3, "the partition", Integer.MAX_VALUE));
         long offset = request.numberAt(4, "the offset", Long.MAX_VALUE - 1);
@@ -145,9 +164,20 @@ final class RecordApi {
         OffsetLookup lookup = new OffsetLookup(kafka, user, topic, (partition, why) -> {
             throw Refusal.unavailable(name + ": " + (state.hasLeader() ? why : "there is no leader"));
         });
+        return new Address(lookup, name, state.id().partition(), offset);
+    }
+
+    Scan.Schemas schemas(User user, Request request) {
+        Address at = address(user, request);
+        return Scan.schemas(at.lookup(), at.partition(), at.offset(), registry)
+                .orElseThrow(() -> new Refusal(404, at.name() + " has no record at offset " + at.offset()));
+    }
+
+    Response download(User user, Request request) {
+        Address at = address(user, request);
         return Response.download(
-                name + "-" + offset + ".bin",
-                Scan.value(lookup, state.id().partition(), offset)
-                        .orElseThrow(() -> new Refusal(404, name + " has no value at offset " + offset)));
+                at.name() + "-" + at.offset() + ".bin",
+                Scan.value(at.lookup(), at.partition(), at.offset())
+                        .orElseThrow(() -> new Refusal(404, at.name() + " has no value at offset " + at.offset())));
     }
 }

@@ -66,7 +66,7 @@ public final class Routes {
 
         TopicApi topics = new TopicApi(sources);
         TopicChanges changes = new TopicChanges(sources.kafka());
-        RecordApi records = new RecordApi(sources.kafka());
+        RecordApi records = new RecordApi(sources.kafka(), backend.schemas());
         get("topics", Kind.PAGE, topics::list);
         get("topics/*", Kind.PAGE, topics::one);
         get("topics/*/charts", Kind.PAGE, charts::ofTopic);
@@ -75,6 +75,7 @@ public final class Routes {
         get("topics/*/settings", Kind.PAGE, settings::ofTopic);
         get("topics/*/records", Kind.SCAN, records::page);
         get("topics/*/records/*/*", Kind.SCAN, records::download);
+        get("topics/*/records/*/*/schemas", Kind.SCAN, records::schemas);
         change("POST", "topics", changes::create);
         change("DELETE", "topics/*", changes::delete);
         change("POST", "topics/*/settings", settings::change);

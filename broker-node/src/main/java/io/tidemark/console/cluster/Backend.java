@@ -7,6 +7,8 @@ import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Departures;
+import io.tidemark.schema.SchemaRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,6 +22,7 @@ import java.util.function.Supplier;
  * @param authorization empty without an authorizer
  * @param requests carries the requests of users to any broker
  * @param questions carries the console's own queries, so that they do not wait behind those requests
+ * @param schemas empty without a schema registry
  */
 public record Backend(
         int brokerId,
@@ -29,7 +32,11 @@ public record Backend(
         Relay requests,
         Relay questions,
         QuorumLink quorum,
-        LinkSettings link) {
+        LinkSettings link,
+        Optional<SchemaRegistry> schemas) {
+    /** The time that a search waits for one schema. */
+    public static final Duration REGISTRY_PATIENCE = Duration.ofSeconds(2);
+
     /** The ids of the brokers that are not fenced, and of this one. */
     public List<Integer> reachable() {
         return image.get().brokers().values().stream()

@@ -16,6 +16,7 @@ final class Budget {
 
     private final long began = System.nanoTime();
     private long used;
+    private long json;
 
     void take(long bytes) throws Spent {
         if (used + bytes > BYTES) {
@@ -24,11 +25,16 @@ final class Budget {
         used += bytes;
     }
 
+    /** Counts the JSON of a decoded field. It ends a scan between two records, and never skips the rest of a batch. */
+    void decoded(int chars) {
+        json += chars;
+    }
+
     long used() {
         return used;
     }
 
-    boolean hasTime() {
-        return System.nanoTime() - began < NANOS;
+    boolean lasts() {
+        return System.nanoTime() - began < NANOS && used + json <= BYTES;
     }
 }

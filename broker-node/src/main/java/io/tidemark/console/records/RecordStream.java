@@ -1,6 +1,9 @@
 package io.tidemark.console.records;
 
+import com.google.common.base.Strings;
 import com.google.common.io.ByteStreams;
+import io.tidemark.schema.Decoded;
+import io.tidemark.schema.Decoder;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -9,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -21,12 +25,24 @@ final class RecordStream implements Closeable {
     static final int SHOWN_BYTES = 64 << 10;
     private static final int MOST_HEADERS = 100;
 
-    /** The beginning of a field of that size. */
-    record Bytes(byte[] head, int size) {}
+    /** One byte more than the decoder takes shows it that a field is too large. */
+    private static final int DECODED_BYTES = Decoder.MOST_BYTES + 1;
+
+    private static final Decoded NO_SCHEMA = new Decoded(null, null, null, null, null);
+
+    /** The beginning of a field of that size, and the result of decoding the whole field. */
+    record Bytes(byte[] head, int size, Decoded decoded) {
+        static Decoded decoded(Bytes field) {
+            return field == null ? NO_SCHEMA : field.decoded;
+        }
+    }
 
     record Header(Bytes name, Bytes value) {}
 
-    /** @param moreHeaders the number of headers that are left out */
+    /**
+     * @param moreHeaders the number of headers that are left out
+     * @param problem says why a part that the filter searches could not be decoded; else null
+     */
     record Parsed(
             long offset,
             long timestampMs,
@@ -35,7 +51,13 @@ final class RecordStream implements Closeable {
             Bytes value,
             List<Header> headers,
             int moreHeaders,
-            int keptBytes) {}
+            int keptBytes,
+            String problem) {
+        boolean namesSchema() {
+            return !Bytes.decoded(key).equals(NO_SCHEMA)
+                    || !Bytes.decoded(value).equals(NO_SCHEMA);
+        }
+    }
 
     private final DefaultRecordBatch batch;
     private final InputStream in;
@@ -44,6 +66,7 @@ final class RecordStream implements Closeable {
     private final String needle;
 
     private final Budget budget;
+    private final Decoder decoder;
     private final int keptOfValue;
     private int read;
 
@@ -51,7 +74,14 @@ final class RecordStream implements Closeable {
     private int left;
     private boolean contained;
 
-    RecordStream(DefaultRecordBatch batch, BufferSupplier buffers, Filter filter, Budget budget, int keptOfValue) {
+    RecordStream(
+            DefaultRecordBatch batch,
+            BufferSupplier buffers,
+            Filter filter,
+            Budget budget,
+            Decoder decoder,
+            int keptOfValue) {
+        this.decoder = decoder;
         this.batch = batch;
         this.in = batch.recordInputStream(buffers);
         this.filter = filter;
@@ -90,11 +120,11 @@ final class RecordStream implements Closeable {
 
     private Parsed content(long offset, long timestampMs) throws IOException {
         contained = needle == null;
-        Bytes key = field(SHOWN_BYTES);
-        if (!is(key, filter.key())) {
-            return new Parsed(offset, timestampMs, false, null, null, List.of(), 0, 0);
+        Bytes key = field(DECODED_BYTES);
+        if (!is(key, filter.key()) && (key == null || !decoder.mayDecode(key.head()))) {
+            return new Parsed(offset, timestampMs, false, null, null, List.of(), 0, 0, null);
         }
-        Bytes value = field(keptOfValue);
+        Bytes value = field(Math.max(keptOfValue, DECODED_BYTES));
         List<Header> headers = new ArrayList<>();
         boolean hasHeader = filter.headerName() == null;
         int headerBytes = 0;
@@ -107,19 +137,47 @@ final class RecordStream implements Closeable {
                 headerBytes += kept(header.name()) + kept(header.value());
             }
         }
+        key = decode(Decoder.Part.KEY, key, headers, SHOWN_BYTES);
+        boolean wanted = hasHeader
+                && (is(key, filter.key()) || filter.isKey(Bytes.decoded(key).json()));
+        value = wanted ? decode(Decoder.Part.VALUE, value, headers, keptOfValue) : null;
         return new Parsed(
                 offset,
                 timestampMs,
-                contained && hasHeader,
+                contained && wanted,
                 key,
                 value,
                 headers,
                 (int) count - headers.size(),
-                kept(key) + kept(value) + headerBytes);
+                kept(key) + kept(value) + headerBytes,
+                hasHeader ? Bytes.decoded(wanted ? value : key).problem() : null);
+    }
+
+    /** Decodes a key or value, searches its JSON, and cuts its bytes. */
+    private Bytes decode(Decoder.Part part, Bytes field, List<Header> headers, int kept) {
+        if (field == null) {
+            return null;
+        }
+        byte[] id = null;
+        for (Header header : headers) {
+            if (header.value() != null && is(header.name(), part.header.getBytes(StandardCharsets.UTF_8))) {
+                id = header.value().head();
+            }
+        }
+        Decoded decoded = Objects.requireNonNullElse(decoder.decode(part, field.head(), id), NO_SCHEMA);
+        if (decoded.json() != null) {
+            budget.decoded(decoded.json().length());
+            search("", decoded.json().getBytes(StandardCharsets.UTF_8));
+        }
+        return new Bytes(
+                field.head().length > kept ? Arrays.copyOf(field.head(), kept) : field.head(), field.size(), decoded);
     }
 
     private static int kept(Bytes field) {
-        return field == null ? 0 : field.head().length;
+        return field == null
+                ? 0
+                : field.head().length
+                        + Strings.nullToEmpty(field.decoded().json()).length();
     }
 
     private static boolean is(Bytes field, byte[] wanted) {
@@ -136,7 +194,7 @@ final class RecordStream implements Closeable {
         for (int rest = size - head.length; rest > 0; rest -= SHOWN_BYTES) {
             tail = search(tail, bytes(Math.min(rest, SHOWN_BYTES)));
         }
-        return new Bytes(head, size);
+        return new Bytes(head, size, NO_SCHEMA);
     }
 
     /** Returns the end of the bytes, in which a match may begin. One character stands for one byte. */

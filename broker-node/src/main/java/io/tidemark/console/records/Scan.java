@@ -5,12 +5,15 @@ import io.tidemark.console.cluster.KafkaCalls;
 import io.tidemark.console.cluster.OffsetLookup;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.node.KafkaIds;
+import io.tidemark.schema.Decoder;
+import io.tidemark.schema.SchemaRegistry;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
@@ -34,6 +37,10 @@ public final class Scan {
     private static final int FETCH_BYTES = 1 << 20;
     private static final int PARTITIONS_IN_A_FETCH = 64;
     private static final int MOST_DOWNLOAD_BYTES = 16 << 20;
+    private static final int MOST_NEW_SCHEMAS = 20;
+
+    /** The texts of the schemas of one record; null for a part without one. */
+    public record Schemas(String key, String value) {}
 
     /** The progress in one partition: the offsets from {@code next} up to {@code end}, exclusive, are left. */
     private static final class Place {
@@ -68,12 +75,16 @@ public final class Scan {
     private final BufferSupplier buffers = BufferSupplier.create();
     private final Map<Integer, Place> places = new LinkedHashMap<>();
     private final Hits hits;
+    private final Decoder decoder;
     private int keptOfValue = RecordStream.SHOWN_BYTES;
     private long scanned;
+    private long undecoded;
+    private String undecodedWhy;
     private boolean spent;
 
     /** @param newest true to keep the newest records, and drop the others for good */
-    public Scan(OffsetLookup source, Filter filter, boolean newest) {
+    public Scan(OffsetLookup source, Filter filter, boolean newest, Optional<SchemaRegistry> registry) {
+        this.decoder = new Decoder(registry, MOST_NEW_SCHEMAS);
         this.source = source;
         this.filter = filter;
         this.newest = newest;
@@ -82,15 +93,28 @@ public final class Scan {
 
     /** Returns the whole value of one record; nothing if there is no such record, or it has no value. */
     public static Optional<byte[]> value(OffsetLookup source, int partition, long offset) {
-        Scan scan = new Scan(source, Filter.NONE, false);
+        Scan scan = new Scan(source, Filter.NONE, false, Optional.empty());
         scan.keptOfValue = MOST_DOWNLOAD_BYTES;
-        scan.read(new HashMap<>(Map.of(partition, offset)), Map.of(partition, offset + 1));
-        Optional<RecordStream.Bytes> value =
-                scan.hits.page().stream().findFirst().map(hit -> hit.record().value());
+        Optional<RecordStream.Bytes> value = scan.one(partition, offset).map(RecordStream.Parsed::value);
         if (value.isPresent() && value.get().size() > MOST_DOWNLOAD_BYTES) {
             throw new Refusal(413, "the value is larger than 16 MB; read it with 'tidemark consume'");
         }
         return value.map(RecordStream.Bytes::head);
+    }
+
+    /** Returns nothing if there is no such record. */
+    public static Optional<Schemas> schemas(
+            OffsetLookup source, int partition, long offset, Optional<SchemaRegistry> registry) {
+        Function<RecordStream.Bytes, String> text =
+                field -> RecordStream.Bytes.decoded(field).schema();
+        return new Scan(source, Filter.NONE, false, registry)
+                .one(partition, offset)
+                .map(record -> new Schemas(text.apply(record.key()), text.apply(record.value())));
+    }
+
+    private Optional<RecordStream.Parsed> one(int partition, long offset) {
+        read(new HashMap<>(Map.of(partition, offset)), Map.of(partition, offset + 1));
+        return hits.page().stream().findFirst().map(Hits.Hit::record);
     }
 
     /** Reads the partitions that have an end, and moves their {@code positions} behind the page. */
@@ -112,7 +136,7 @@ public final class Scan {
     }
 
     private boolean goesOn() {
-        return !spent && budget.hasTime();
+        return !spent && budget.lasts();
     }
 
     private List<List<Place>> round() {
@@ -171,7 +195,7 @@ public final class Scan {
             Outcomes outcomes = new Outcomes(row, place.stable);
             for (RecordBatch batch : FetchResponse.recordsOrFail(row).batches()) {
                 // The first batch is read even if the fetch has used up the time, so that each request gets on.
-                if (place.open() && !spent && (budget.used() == 0 || budget.hasTime())) {
+                if (place.open() && !spent && (budget.used() == 0 || budget.lasts())) {
                     take(place, (DefaultRecordBatch) batch, outcomes.meet(batch));
                 }
             }
@@ -202,8 +226,8 @@ public final class Scan {
 
     /** Returns true if the whole batch was read. */
     private boolean takeRecords(Place place, DefaultRecordBatch batch, String transaction) throws IOException {
-        try (RecordStream records = new RecordStream(batch, buffers, filter, budget, keptOfValue)) {
-            while (place.open()) {
+        try (RecordStream records = new RecordStream(batch, buffers, filter, budget, decoder, keptOfValue)) {
+            while (place.open() && !spent) {
                 RecordStream.Parsed record = records.next(place.next);
                 if (record == null) {
                     return true;
@@ -216,7 +240,12 @@ public final class Scan {
                     postpone(hit);
                 } else if (record.matches() && record.offset() < place.end) {
                     hits.add(hit, this::postpone);
+                } else if (record.problem() != null) {
+                    undecoded++;
+                    undecodedWhy = record.problem();
                 }
+                // Decoding can take long even for a small batch.
+                spent = record.namesSchema() && !budget.lasts();
             }
             return false;
         }
@@ -243,6 +272,16 @@ public final class Scan {
     /** The number of records that were tested. */
     public long scanned() {
         return scanned;
+    }
+
+    /** The number of records that did not match, and that could not be decoded. */
+    public long undecoded() {
+        return undecoded;
+    }
+
+    /** The reason for the last of the {@link #undecoded} records, or null. */
+    public String undecodedWhy() {
+        return undecodedWhy;
     }
 
     /** The number of offsets that are left in the partitions that can be read. */

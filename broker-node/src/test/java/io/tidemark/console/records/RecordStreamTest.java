@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.schema.Decoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -28,6 +30,7 @@ class RecordStreamTest {
                 BufferSupplier.create(),
                 Filter.of(null, null, contains),
                 new Budget(),
+                new Decoder(Optional.empty(), 0),
                 RecordStream.SHOWN_BYTES);
     }
 

@@ -1,11 +1,15 @@
 package io.tidemark.model.codec;
 
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Formats maps, lists, strings, numbers and booleans as JSON. */
 public final class Json {
+    /** A value that is JSON already. */
+    public record Raw(String json) {}
+
     private Json() {}
 
     /** @throws IllegalArgumentException if the value is or contains another type, such as a set, an enum or an id */
@@ -17,6 +21,9 @@ public final class Json {
         }
         if (value instanceof List<?> list) {
             return list.stream().map(Json::of).collect(Collectors.joining(",", "[", "]"));
+        }
+        if (value instanceof Raw raw) {
+            return raw.json();
         }
         if (value instanceof String text) {
             return quoted(text);
@@ -34,7 +41,7 @@ public final class Json {
             if (c == '"' || c == '\\') {
                 quoted.append('\\').append(c);
             } else if (c < ' ') {
-                quoted.append(String.format("\\u%04x", (int) c));
+                quoted.append("\\u").append(HexFormat.of().toHexDigits(c));
             } else {
                 quoted.append(c);
             }

@@ -45,6 +45,7 @@ final class ConfigAccess {
      */
     static boolean isKeptInFiles(String key) {
         return SecurityKeys.find(key).isPresent()
+                || SecurityKeys.isSecret(key)
                 || KafkaKeys.withoutEffect(key).filter(Key::sensitive).isPresent()
                 || namesSecret(key)
                 || !key.equals(DiskConfig.CORDONED)

@@ -1,23 +1,69 @@
 // Shows one record, as a preview or in full.
 import { useMemo, useState } from "preact/hooks";
-import { send } from "../parts/api.js";
+import { get, send } from "../parts/api.js";
 import { h } from "../parts/dom.js";
 import { Badge, Choice, Notice } from "../parts/frame.js";
-import { link } from "../parts/route.js";
+import { adjust, link, route } from "../parts/route.js";
 import { bytes, exactTime, number } from "../parts/words.js";
 
 const PREVIEW_CHARACTERS = 300;
 
-const hexOf = (field) =>
-  field.hex?.match(/../g) ??
-  Array.from(new TextEncoder().encode(field.text), (byte) => byte.toString(16).padStart(2, "0"));
+const bytesOf = (field) =>
+  field.hex
+    ? Uint8Array.from(field.hex.match(/../g), (pair) => parseInt(pair, 16))
+    : new TextEncoder().encode(field.text);
+const hexOf = (some) => Array.from(some, (byte) => byte.toString(16).padStart(2, "0"));
+const charactersOf = (some) => Array.from(some, (byte) => String.fromCharCode(byte)).join("");
+
+/** Reads the bytes as Kafka's serializers write a short, an int or a long. */
+const numberOf = (field) =>
+  [2, 4, 8].includes(field?.size) && `${BigInt.asIntN(8 * field.size, `0x${hexOf(bytesOf(field)).join("")}`)}`;
 
 function hexDump(field) {
-  const all = hexOf(field);
-  return Array.from(
-    { length: Math.ceil(all.length / 16) },
-    (none, line) => `${(16 * line).toString(16).padStart(4, "0")}  ${all.slice(16 * line, 16 * line + 16).join(" ")}`,
-  ).join("\n");
+  const all = bytesOf(field);
+  const width = innerWidth < 700 ? 8 : 16;
+  return Array.from({ length: Math.ceil(all.length / width) }, (none, line) => {
+    const some = all.slice(width * line, width * line + width);
+    const start = (width * line).toString(16).padStart(4, "0");
+    return `${start}  ${hexOf(some)
+      .join(" ")
+      .padEnd(3 * width)} ${charactersOf(some).replace(/[^ -~]/g, ".")}`;
+  }).join("\n");
+}
+
+const pathOf = (topic, record) => ["topics", topic, "records", record.partition, record.offset];
+const wholeValue = async (topic, record) => new Uint8Array(await (await send(pathOf(topic, record))).arrayBuffer());
+
+function save(download, parts) {
+  const href = URL.createObjectURL(new Blob(parts, { type: "application/octet-stream" }));
+  Object.assign(document.createElement("a"), { href, download }).click();
+  URL.revokeObjectURL(href);
+}
+
+/** Saves records byte for byte, as the lines that `tidemark produce --json` takes. */
+export async function saveRecords(topic, records) {
+  const part = (name, field, whole) =>
+    whole || field?.hex
+      ? { [`${name}Base64`]: btoa(charactersOf(whole || bytesOf(field))) }
+      : { [name]: field && field.text };
+  const lines = [];
+  for (const record of records.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)) {
+    const { partition, offset, timestampMs, key, value, headers } = record;
+    if (key?.cut || record.moreHeaders || headers.some((header) => header.value?.cut)) {
+      throw new Error(`the key or the headers at offset ${offset} are cut here; use 'tidemark consume --json'`);
+    }
+    const line = {
+      topic,
+      partition,
+      offset,
+      timestamp: timestampMs < 0 ? null : timestampMs,
+      ...part("key", key),
+      ...part("value", value, value?.cut && (await wholeValue(topic, record))),
+      headers: headers.map((header) => ({ key: header.name, ...part("value", header.value) })),
+    };
+    lines.push(`${JSON.stringify(line)}\n`);
+  }
+  save(`${topic}.jsonl`, lines);
 }
 
 /** Indents JSON token by token, because parsing would round large numbers. Returns null for other text. */
@@ -41,22 +87,50 @@ function indented(text) {
 }
 
 function preview(field, characters = PREVIEW_CHARACTERS) {
+  if (field?.json) {
+    return [h(Badge, { tone: "plain" }, field.format), " ", field.json.slice(0, characters)];
+  }
   if (!field?.size) {
     return h("em.muted", null, field ? "empty" : "null");
   }
   return (
     field.text?.slice(0, characters) ?? [
-      h(Badge, { tone: "plain" }, field.schemaId ? `schema ${field.schemaId}` : "hex"),
+      h(Badge, { tone: "plain" }, "hex"),
       " ",
       field.hex.slice(0, characters).replace(/../g, "$& "),
     ]
   );
 }
 
-function Content({ label, field, children }) {
-  const json = useMemo(() => indented(field.text), [field]);
-  const forms = [field.text != null && "text", json && "JSON", "hex"].filter(Boolean);
-  const [form, choose] = useState(json ? "JSON" : forms[0]);
+/** A key that is read as a number makes the list show all keys so. */
+function Content({ label, field, path, children }) {
+  const json = useMemo(() => indented(field.json ?? field.text), [field]);
+  const [schema, setSchema] = useState("…");
+  const texts = {
+    text: field.text,
+    JSON: json,
+    hex: useMemo(() => hexDump(field), [field]),
+    number: numberOf(field),
+    schema: field.format && schema,
+  };
+  const forms = Object.keys(texts).filter((one) => typeof texts[one] === "string");
+  const [form, setForm] = useState(json ? "JSON" : forms[0]);
+
+  function choose(one) {
+    setForm(one);
+    if (label === "Key") {
+      adjust({ keys: one === "number" ? one : null });
+    }
+    if (one === "schema") {
+      get([...path, "schemas"])
+        .then((found) => found[label.toLowerCase()] ?? "No registry has given it; see schema.registry.url.")
+        .then(
+          (text) => setSchema(indented(text) ?? text),
+          (error) => setSchema(error.message),
+        );
+    }
+  }
+
   return h(
     "div.content",
     null,
@@ -71,26 +145,23 @@ function Content({ label, field, children }) {
           "small",
           null,
           bytes(field.size),
-          field.cut && ", cut at 64 KB",
-          field.schemaId && `, schema id ${field.schemaId}`,
+          field.cut && !(form === "JSON" && field.json) && ", cut at 64 KB",
+          field.format && `, ${field.format}, schema ${field.schemaId ?? field.schemaGuid}`,
         ),
       ),
       h(Choice, { label: `Form of the ${label}`, options: forms.map((one) => [one]), value: form, choose }),
       children,
     ),
-    h("pre", { tabindex: 0 }, form === "hex" ? hexDump(field) : form === "JSON" ? json : field.text),
+    h("pre", { tabindex: 0 }, texts[form]),
+    field.problem && h("small.muted", null, `Not decoded with ${field.problem}`),
   );
 }
 
-function Details({ topic, record: { partition, offset, key, value, headers, moreHeaders } }) {
+function Details({ topic, record }) {
+  const { partition, offset, key, value, headers, moreHeaders } = record;
   const [error, setError] = useState();
-
-  async function download() {
-    const response = await send(["topics", topic, "records", partition, offset]);
-    const href = URL.createObjectURL(await response.blob());
-    Object.assign(document.createElement("a"), { href, download: `${topic}-${partition}-${offset}.bin` }).click();
-    URL.revokeObjectURL(href);
-  }
+  const path = pathOf(topic, record);
+  const download = async () => save(`${topic}-${partition}-${offset}.bin`, [await wholeValue(topic, record)]);
 
   return h(
     "div.details",
@@ -98,11 +169,11 @@ function Details({ topic, record: { partition, offset, key, value, headers, more
     value &&
       h(
         Content,
-        { label: "Value", field: value },
+        { label: "Value", field: value, path },
         h("button", { onClick: () => download().then(setError, setError) }, "Download"),
       ),
     error && h(Notice, { tone: "bad" }, error.message),
-    key && h(Content, { label: "Key", field: key }),
+    key && h(Content, { label: "Key", field: key, path }),
     headers.length > 0 &&
       h(
         "div.content",
@@ -126,7 +197,7 @@ export function Record({ topic, record }) {
       h("span.muted", null, exactTime(record.timestampMs)),
       h("span.number", { "data-label": "partition" }, record.partition),
       h("span.number", { "data-label": "offset" }, record.offset),
-      h("code", null, preview(record.key)),
+      h("code", null, (route().query.keys && numberOf(record.key)) || preview(record.key)),
       h("code", null, tone && [h(Badge, { tone }, record.transaction), " "], preview(record.value)),
     ),
     open && h(Details, { topic, record }),

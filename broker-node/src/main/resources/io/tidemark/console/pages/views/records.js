@@ -5,14 +5,14 @@ import { h } from "../parts/dom.js";
 import { Card, Command, Empty, Failed, Field, Loading, Notice, submits } from "../parts/frame.js";
 import { adjust, route } from "../parts/route.js";
 import { count, number, quoted } from "../parts/words.js";
-import { Record } from "./record.js";
+import { Record, saveRecords } from "./record.js";
 
 const PAGE = 50;
 const MOST_KEPT = 500;
 
 /** Searches until a page is full or the topic ends. With `follow` it goes on after each pause. */
 function useSearch(topic, search, follow) {
-  const [state, setState] = useState({ records: [], scanned: 0, problems: [], busy: true });
+  const [state, setState] = useState({ records: [], scanned: 0, undecoded: 0, problems: [], busy: true });
   const own = useRef({ state }).current;
   const publish = (changes) => setState((own.state = { ...own.state, ...changes }));
   const newest = search.from === "newest";
@@ -27,7 +27,7 @@ function useSearch(topic, search, follow) {
         if (own.turn !== turn) {
           return;
         }
-        const { records, scanned } = own.state;
+        const { records, scanned, undecoded, undecodedWhy } = own.state;
         found += page.records.length;
         goesOn = (page.left > 0 || page.pauseMs > 0) && (newest || found < PAGE);
         publish({
@@ -37,6 +37,8 @@ function useSearch(topic, search, follow) {
             : [...records, ...page.records].slice(-MOST_KEPT),
           problems: [...new Set([...problems, ...page.problems])].slice(-5),
           scanned: scanned + page.scanned,
+          undecoded: undecoded + page.undecoded,
+          undecodedWhy: page.undecodedWhy ?? undecodedWhy,
           error: null,
           busy: goesOn,
         });
@@ -80,18 +82,28 @@ function useSearch(topic, search, follow) {
   return { ...state, stop, more };
 }
 
-function Results({ topic, search, follow, filtered }) {
-  const { records, scanned, left, problems, cursor, busy, error, stop, more } = useSearch(topic, search, follow);
+function Results({ topic, search, follow, filtered, setDecodes }) {
+  const { records, scanned, left, problems, cursor, busy, error, stop, more, undecoded, undecodedWhy } = useSearch(
+    topic,
+    search,
+    follow,
+  );
+  const [unsaved, setUnsaved] = useState();
+  const decodes = records.some((record) => record.key?.format || record.value?.format);
+  useLayoutEffect(() => setDecodes(decodes), [decodes]);
   if (!cursor) {
     return error ? h(Failed, { error, retry: more }) : h(Loading);
   }
+  const valid = records.filter((record) => record.transaction !== "aborted");
+  const download = () => saveRecords(topic, valid).then(setUnsaved, setUnsaved);
+  const passed = undecoded > 0 && `The search could not decode ${count(undecoded, "record")} (${undecodedWhy})`;
   const rest = left > 0 ? `up to ${number(left)} left` : problems.length ? "but not all partitions" : "up to the end";
   const progress =
     search.from === "newest" && !filtered
       ? `The newest ${count(records.length, "record")}`
       : `${search.from === "newest" ? "Only the newest " : ""}${count(scanned, "record")} read, ${rest}`;
   return [
-    [...problems, error?.message].filter(Boolean).map((text) => h(Notice, null, text)),
+    [...problems, passed, error?.message].filter(Boolean).map((text) => h(Notice, null, text)),
     records.length > 0 &&
       h(
         "div.record.head",
@@ -117,11 +129,13 @@ function Results({ topic, search, follow, filtered }) {
               ? "“Key” must equal the whole key; “Contains” finds a part of it."
               : "“Follow” shows new records as they arrive.",
           )),
+    unsaved && h(Notice, { tone: "bad" }, unsaved.message),
     (scanned > 0 || left > 0 || problems.length > 0) &&
       h(
         "div.pager",
         null,
         h("span", { role: "status" }, progress),
+        valid.length > 0 && h("button", { onClick: download }, `Download ${count(valid.length, "record")}`),
         busy
           ? h("button", { onClick: stop }, "Stop")
           : (left > 0 || problems.length > 0) && h("button", { onClick: more }, "More"),
@@ -129,12 +143,13 @@ function Results({ topic, search, follow, filtered }) {
   ];
 }
 
-function command(topic, { from, partition, key, contains, header }, follow) {
+function command(topic, { from, partition, key, contains, header }, follow, decodes) {
   const start = from === "newest" ? `-${PAGE}` : from;
   return [
     `consume ${quoted(topic)} --from ${quoted(start)}`,
     partition && `-p ${quoted(partition)}`,
     !follow && "--until end",
+    decodes && '--registry "$REGISTRY_URL"',
     "--json",
     key && `| jq -c --arg key ${quoted(key)} 'select(.key == $key)'`,
     ...[contains, header?.split("=").at(-1)].map((text) => text && `| grep -F -- ${quoted(text)}`),
@@ -146,6 +161,7 @@ function command(topic, { from, partition, key, contains, header }, follow) {
 export function Records({ topic }) {
   const { from, partition, key, header, contains, follow } = route().query;
   const [attempt, setAttempt] = useState(0);
+  const [decodes, setDecodes] = useState(false);
   const filtered = Boolean(key || header || contains);
   const search = { from: from ?? (filtered && !follow ? "start" : "newest"), partition, key, header, contains };
   const field = (label, name, placeholder) =>
@@ -190,8 +206,8 @@ export function Records({ topic }) {
           ),
         ),
       ),
-      h(Results, { key: given + attempt, topic, search, follow, filtered }),
+      h(Results, { key: given + attempt, topic, search, follow, filtered, setDecodes }),
     ),
-    h(Command, { text: command(topic, search, follow) }),
+    h(Command, { text: command(topic, search, follow, decodes) }),
   ];
 }

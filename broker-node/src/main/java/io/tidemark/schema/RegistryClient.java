@@ -1,0 +1,111 @@
+package io.tidemark.schema;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.config.SchemaRegistryConfig;
+import io.tidemark.tls.Certificates;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Sends GET requests to the configured addresses of a schema registry, and to no other. Not thread-safe. */
+final class RegistryClient {
+    /** A schema of 1 MB grows when its quotes are escaped. */
+    private static final int MOST_ANSWER_BYTES = 2 << 20;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final SchemaRegistryConfig config;
+    private final HttpClient http;
+
+    /** The addresses, beginning with the one that has answered last. */
+    private final List<String> urls;
+
+    RegistryClient(SchemaRegistryConfig config) {
+        this.config = config;
+        this.urls = new ArrayList<>(config.urls());
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).followRedirects(HttpClient.Redirect.NEVER);
+        if (!config.tls().isEmpty()) {
+            try (Certificates certificates = Certificates.open("the schema registry", config.tls())) {
+                builder.sslContext(certificates.context());
+            }
+        }
+        this.http = builder.build();
+    }
+
+    /** Throws IOException if no address answers before the deadline, and Undecodable for an answer without a schema. */
+    JsonNode get(String path, long deadlineNanos) throws IOException {
+        for (int left = urls.size(); ; left--) {
+            try {
+                return ask(URI.create(urls.get(0) + path), (deadlineNanos - System.nanoTime()) / left);
+            } catch (IOException e) {
+                Collections.rotate(urls, -1);
+                if (left == 1) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private JsonNode ask(URI address, long nanos) throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(address);
+        if (!config.userInfo().isEmpty()) {
+            request.header(
+                    "Authorization",
+                    "Basic "
+                            + Base64.getEncoder()
+                                    .encodeToString(config.userInfo().getBytes(StandardCharsets.UTF_8)));
+        }
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        CompletableFuture<Void> tooLarge = new CompletableFuture<>();
+        CompletableFuture<HttpResponse<Void>> answer =
+                http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArrayConsumer(chunk -> {
+                    if (body.size() > MOST_ANSWER_BYTES) {
+                        tooLarge.complete(null);
+                    } else {
+                        chunk.ifPresent(body::writeBytes);
+                    }
+                }));
+        try {
+            CompletableFuture.anyOf(answer, tooLarge).get(nanos, TimeUnit.NANOSECONDS);
+            Undecodable.unless(!tooLarge.isDone(), SchemaRegistry.TOO_LARGE);
+            int status = answer.get().statusCode();
+            Undecodable.unless(status != 404, "the registry does not have it");
+            Undecodable.unless(
+                    status != 401 && status != 403,
+                    "the registry refuses access; check " + SchemaRegistryConfig.USER_INFO);
+            Undecodable.unless(status == 200, "the registry answers with the status " + status);
+            return JSON.readTree(body.toByteArray());
+        } catch (JsonProcessingException e) {
+            throw new IOException("its answer is no JSON", e);
+        } catch (ExecutionException e) {
+            throw new IOException(
+                    e.getCause() instanceof ConnectException
+                            ? "no connection"
+                            : e.getCause().getMessage(),
+                    e);
+        } catch (TimeoutException e) {
+            throw new IOException("timed out", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        } finally {
+            answer.cancel(true);
+        }
+    }
+}
