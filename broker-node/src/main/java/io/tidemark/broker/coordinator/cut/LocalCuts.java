@@ -192,7 +192,8 @@ public final class LocalCuts {
         }
         int lastEpoch = end.offset() > replica.logStart() ? replica.epochs().epochAt(end.offset() - 1) : -1;
         return new Position(
-                new Cut.End(replica.id(), end.leaderEpoch(), replica.logStart(), end.offset(), lastEpoch), null);
+                new Cut.End(replica.id(), replica.state().leaderEpoch(), replica.logStart(), end.offset(), lastEpoch),
+                null);
     }
 
     private Position unreadable(PartitionId id, String what) {
