@@ -5,7 +5,9 @@ import io.tidemark.backup.upkeep.Host;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Repeats the tool's questions and orders while brokers or controllers fail over, each for at most {@code limitMs}. */
 public record Patience(Host host, long limitMs) {
@@ -56,6 +58,10 @@ public record Patience(Host host, long limitMs) {
         while (true) {
             try {
                 return attempt.run();
+            } catch (AuthorizationException e) {
+                // Kafka's own message can quote the whole request.
+                throw new MirrorException(Errors.forException(e).message()
+                        + " The user needs the rights that docs/reference/mirror-commands.md lists");
             } catch (KafkaException e) {
                 long waitedMs = host.nowMs() - beganMs;
                 if (!(e instanceof RetriableException) || waitedMs >= limitMs) {

@@ -6,6 +6,7 @@ import io.tidemark.cli.common.Failure;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Rejoin;
 import io.tidemark.mirror.Rewind;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirrorView;
@@ -53,15 +54,7 @@ final class RejoinTwin extends MirrorCommand {
             ClientFile.checkBrokers(site, name, twin.clusterId(), terminal);
             Rewind saved = new Rejoin(local, other).run();
             List<String> lines = new ArrayList<>(RewindMirror.lines(saved));
-            Mirror mirror = local.mirror();
-            List<String> alone = local.view().topics().stream()
-                    .filter(topic -> topic.mirror().isEmpty() && mirror.matches(topic.name()))
-                    .map(MirrorView.Topic::name)
-                    .toList();
-            if (!alone.isEmpty()) {
-                lines.add(
-                        "the twin has no copy of these topics, which stay writable here: " + MirrorStatus.some(alone));
-            }
+            lines.addAll(leftOut(local));
             lines.add("the mirror " + name + " follows the twin; run 'tidemark mirror finish "
                     + other.mirror().name() + "' there");
             print(RewindMirror.asJson(name, saved), lines);
@@ -84,5 +77,17 @@ final class RejoinTwin extends MirrorCommand {
                                     + String.join(", ", found));
         }
         return found.get(0);
+    }
+
+    /** Names the matching topics that the twin never copied, or has deleted since the switch. */
+    static List<String> leftOut(MirrorHandle rejoined) throws IOException {
+        Mirror mirror = rejoined.mirror();
+        return rejoined.view().topics().stream()
+                .filter(topic -> topic.mirror().isEmpty() && mirror.matches(topic.name()))
+                .map(topic -> "the twin has no copy of " + topic.name() + ", which stays in the old source"
+                        + (topic.mode() == CopyState.Mode.SEALED
+                                ? "; 'tidemark mirror unseal' there makes it writable"
+                                : ", and takes writes"))
+                .toList();
     }
 }

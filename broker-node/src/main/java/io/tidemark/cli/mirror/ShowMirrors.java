@@ -20,6 +20,7 @@ import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirrorView;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,15 +39,15 @@ final class ShowMirrors extends ClientCommand {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
-            description = "first waits until the copy has all that the source has now")
-    private int waitSeconds;
+            paramLabel = "TIME",
+            description = "first waits, at most this long, until the copy has all that the source has now")
+    private Duration longestWait;
 
     @Override
     protected void checkUsage() {
         MirrorCommand.checkName(name);
-        if (waitSeconds < 0 || (waitSeconds > 0 && name == null)) {
-            throw Failure.ofUsage("--wait needs a positive number of seconds, and the name of a mirror");
+        if (longestWait != null && name == null) {
+            throw Failure.ofUsage("--wait needs the name of a mirror");
         }
     }
 
@@ -60,11 +61,11 @@ final class ShowMirrors extends ClientCommand {
             }
             Patience patience = new Patience(host, cluster.timeout.toMillis());
             MirrorHandle local = new MirrorHandle(site, name, patience);
-            boolean waits = local.mirror().phase().fetches() && waitSeconds > 0;
+            boolean waits = local.mirror().phase().fetches() && longestWait != null;
             show(
                     List.of(
                             waits
-                                    ? awaitCaughtUp(local, new Patience(host, waitSeconds * 1_000L))
+                                    ? awaitCaughtUp(local, new Patience(host, longestWait.toMillis()))
                                     : patience.get(local::status)),
                     local.view());
         }

@@ -108,8 +108,9 @@ final class SwitchMirror extends MirrorCommand {
         OptionalLong refusedMs = planned.run();
         report("step 6: making the old source follow this cluster");
         try {
-            RewindMirror.lines(new Rejoin(new MirrorHandle(source, back, patience), local).run())
-                    .forEach(this::report);
+            MirrorHandle rejoined = new MirrorHandle(source, back, patience);
+            RewindMirror.lines(new Rejoin(rejoined, local).run()).forEach(this::report);
+            RejoinTwin.leftOut(rejoined).forEach(this::report);
             local.finish();
         } catch (MirrorException e) {
             throw new Failure("this cluster takes the writes now, but step 6 has failed: " + e.getMessage()

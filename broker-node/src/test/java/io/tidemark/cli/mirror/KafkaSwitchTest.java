@@ -48,7 +48,7 @@ class KafkaSwitchTest {
             if (secure) {
                 assertThat(copy.run(1, "mirror switch old --admin", kafka.clientFile("reader"))
                                 .err())
-                        .contains("the source takes writes again");
+                        .contains("the source takes writes again", "needs the rights");
             }
 
             Map<String, Object> settings = new HashMap<>(app.client());

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -139,6 +140,48 @@ class MirrorCommandsTest {
     }
 
     @Test
+    void verifyReadsLargeRecordsAndManyPartitionsWhileTheSourceIsWritten() throws Exception {
+        east.run(
+                0,
+                "topic create busy-keys --partitions 40 --config cleanup.policy=compact --config max.message.bytes=3000000");
+        mirror("busy");
+        Map<String, Object> settings = new HashMap<>(east.client());
+        settings.putAll(Map.of("transactional.id", "busy", "max.request.size", 3_000_000));
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            for (int partition = 0; partition < 40; partition++) {
+                producer.send(new ProducerRecord<>(
+                                "busy-keys", partition, "first", "x".repeat(partition % 13 == 0 ? 2_000_000 : 1)))
+                        .get();
+            }
+            producer.commitTransaction();
+            var verified = CompletableFuture.supplyAsync(() -> west.run(0, "mirror verify busy --json"));
+            for (int i = 0; !verified.isDone(); i++) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("busy-keys", "key" + i % 7, "value" + i))
+                        .get();
+                if (i % 3 == 0) {
+                    producer.abortTransaction();
+                } else {
+                    producer.commitTransaction();
+                }
+            }
+            assertThat(verified.get().json().get("records").asLong()).isGreaterThanOrEqualTo(42);
+        }
+    }
+
+    @Test
+    void verifyNamesAGroupThatIsAheadOfItsSource() {
+        mirror("ahead");
+        commit(east, "ahead", 1);
+        west.run(0, "mirror verify ahead");
+        commit(west, "ahead", 2);
+        assertThat(west.run(1, "mirror verify ahead").out())
+                .contains("the group ahead has the offset 2, and 1 at the source");
+    }
+
+    @Test
     void openTransactionIsAbortedByTheSwitch() {
         mirror("open");
         Map<String, Object> settings = new HashMap<>(east.client());
@@ -203,6 +246,18 @@ class MirrorCommandsTest {
         east.run(0, "mirror verify late");
         assertThat(east.values("late")).containsExactly("e");
         assertThat(east.values("late.before-rewind")).containsExactly("a", "b", "x");
+    }
+
+    @Test
+    void rejoinNamesASealedTopicThatTheTwinHasDeleted() {
+        mirror("gone");
+        west.run(0, "mirror switch gone --admin", eastFile);
+        west.run(0, "topic delete gone --yes");
+        westCluster.awaitSameMetadata();
+        assertThat(east.run(0, "mirror rejoin gone --after gone --yes --from", westFile)
+                        .out())
+                .containsPattern("no copy of gone.*mirror unseal");
+        assertThat(east.values("gone")).containsExactly("a", "b");
     }
 
     @Test
