@@ -29,6 +29,8 @@
 #   large-stop  Tidemark only: its orderly stop                           (needs large)
 #   huge        Tidemark only: large with 30,000 partitions
 #   huge-kill   Tidemark only: kill -9 of a broker: time to new leaders, and from its restart until it is in sync (needs huge)
+#   mirror      Tidemark only: a mirror's first copy beside a new follower's, and its delay at half that speed, or at
+#               half of a producer's if that is less
 #   backup      Tidemark only: the speed of a backup beside a consumer's, and of its restore beside a producer's
 #   backup-large  Tidemark only, once: the tool's resident memory in a backup and a restore of 9,000 partitions
 #   connections   CPU per GB with 100 and with 1,000 busy connections, half of them producers and half consumers
@@ -85,7 +87,7 @@ set -euo pipefail
 source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 
 WORKS=(start fresh throughput latency consume memory everyday everyday-zstd everyday-lz4 steady kill pause term controller partitions idle
-  large large-stop huge huge-kill backup backup-large connections restart storage
+  large large-stop huge huge-kill mirror backup backup-large connections restart storage
   slow sync compressed wide roll fill tx-latency tx-producers tx-load tx-read tx-coordinator
   queue queue-crowd queue-held queue-kill queue-first
   tls tls-latency tls-logins tls-jdk acls quotas calm tls-calm bare)
@@ -488,6 +490,7 @@ for ((round = 1; round <= rounds; round++)); do
     session "$round" "$target" partitions idle
     [[ $target != tidemark ]] || session "$round" "$target" large large-stop
     [[ $target != tidemark ]] || session "$round" "$target" backup
+    [[ $target != tidemark ]] || session "$round" "$target" mirror
   done
   for target in "${targets[@]}"; do
     session "$round" "$target" connections

@@ -166,6 +166,7 @@ public final class BenchMain implements Callable<Integer> {
             case "backup" ->
                 new BackupWork(bootstrap, servers, script, data).speed(bytes(warmUpGb / 2), bytes(measuredGb), figures);
             case "backup-large" -> new BackupWork(bootstrap, servers, script, data).memory(bytes(measuredGb), figures);
+            case "mirror" -> new MirrorWork(bootstrap, servers, script, data).run(bytes(measuredGb), seconds, figures);
             case "restart" -> restart();
             case "storage" -> new StorageWork(bootstrap, servers, data, seconds).run(bytes(measuredGb), figures);
             case "sync" ->
