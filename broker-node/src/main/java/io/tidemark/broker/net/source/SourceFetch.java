@@ -263,6 +263,13 @@ final class SourceFetch {
             source.retry(partition, error);
             return;
         }
+        if (FetchResponse.isPreferredReplica(data)) {
+            source.retry(
+                    partition,
+                    Cause.SOURCE_FAILS,
+                    "the source sends the mirror to a follower; its replica.selector.class must let a client without a rack read from the leader");
+            return;
+        }
         moved.add(partition);
         partition.recovered();
         FetchResponseData.EpochEndOffset diverging = data.divergingEpoch();

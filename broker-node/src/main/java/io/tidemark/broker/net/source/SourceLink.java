@@ -72,6 +72,9 @@ public final class SourceLink {
     /** How long a request may go without a byte. It grows with a slow source, which would otherwise never be heard. */
     private long patienceMs = LEAST_PATIENCE_MS;
 
+    /** The kind of request that last met silence. Only quick answers of this kind lower the patience again. */
+    private ApiKeys slowApi;
+
     /** @param failed receives a sentence in place of the answer, possibly before the sending method returns */
     public SourceLink(LoopServices loop, Endpoint endpoint, Opener opener, Consumer<String> failed) {
         this.loop = loop;
@@ -165,6 +168,7 @@ public final class SourceLink {
     private final class Exchange implements PeerCallback {
         private final Consumer<PeerResponse> then;
         private LoopServices.Timer timer;
+        private ApiKeys api;
         private long sentMs;
 
         Exchange(Consumer<PeerResponse> then) {
@@ -172,6 +176,7 @@ public final class SourceLink {
         }
 
         void begin(AbstractRequest request) {
+            api = request.apiKey();
             sentMs = loop.now().ms();
             watch();
             connection.send(request, this);
@@ -185,7 +190,10 @@ public final class SourceLink {
                     watch();
                     return;
                 }
-                patienceMs = Math.min(MOST_PATIENCE_MS, 2 * patienceMs);
+                if (versions != null) {
+                    slowApi = api;
+                    patienceMs = Math.min(MOST_PATIENCE_MS, 2 * patienceMs);
+                }
                 fail("it has been silent for " + waitMs + " ms");
             });
         }
@@ -203,10 +211,16 @@ public final class SourceLink {
             end();
             long nowMs = loop.refreshTime().ms();
             throttledUntilMs = nowMs + response.body().throttleTimeMs();
-            if (response.body().apiKey() == ApiKeys.FETCH && nowMs - sentMs < patienceMs / 4) {
+            if (api == slowApi && nowMs - sentMs < patienceMs / 4) {
                 patienceMs = Math.max(LEAST_PATIENCE_MS, patienceMs - patienceMs / 8);
             }
-            then.accept(response);
+            try {
+                then.accept(response);
+            } catch (RuntimeException e) {
+                // The sender would otherwise wait for ever.
+                fail("its answer cannot be used: " + e);
+                throw e;
+            }
         }
 
         @Override

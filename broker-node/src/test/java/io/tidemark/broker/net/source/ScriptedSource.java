@@ -50,6 +50,8 @@ final class ScriptedSource implements SourceLinks {
     int leaderEpoch = 5;
     long end;
     int throttleMs;
+    int preferredReplica = -1;
+    boolean garbled;
     long fetchTakesMs = 1;
     Errors rowError = Errors.NONE;
 
@@ -150,7 +152,7 @@ final class ScriptedSource implements SourceLinks {
                             switch (request.apiKey()) {
                                 case API_VERSIONS -> versions();
                                 case METADATA -> metadata(request.version());
-                                default -> fetch(request.version());
+                                default -> garbled ? versions() : fetch(request.version());
                             }));
                 }
             });
@@ -168,6 +170,7 @@ final class ScriptedSource implements SourceLinks {
             var row = new FetchResponseData.PartitionData()
                     .setHighWatermark(end)
                     .setLogStartOffset(0)
+                    .setPreferredReadReplica(preferredReplica)
                     .setErrorCode(rowError.code());
             if (topicId == null || (version >= SourceSession.WITH_IDS && !topicId.equals(TOPIC))) {
                 row.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code());

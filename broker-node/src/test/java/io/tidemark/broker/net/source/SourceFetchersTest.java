@@ -240,4 +240,18 @@ class SourceFetchersTest {
         mirror(Mirror.Phase.COPYING, 0);
         copiesNewRecordsWithin(1_500);
     }
+
+    @Test
+    void referralToAFollowerIsReported() {
+        source.preferredReplica = 2;
+        copiesNothing(Cause.SOURCE_FAILS, "replica.selector.class");
+    }
+
+    @Test
+    void unusableAnswerDoesNotEndTheFetches() {
+        source.garbled = true;
+        copiesNothing(Cause.SOURCE_FAILS, "cannot be used");
+        source.garbled = false;
+        copiesNewRecordsWithin(600);
+    }
 }
