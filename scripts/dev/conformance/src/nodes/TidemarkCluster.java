@@ -78,6 +78,11 @@ final class TidemarkCluster implements Nodes {
     }
 
     @Override
+    public List<PolicyCall> takePolicyCalls() {
+        return PolicyCall.takeAll();
+    }
+
+    @Override
     public String clusterId() {
         return clusterId;
     }
@@ -325,6 +330,8 @@ final class TidemarkCluster implements Nodes {
     private Map<String, String> controllerProperties(int id) {
         Map<String, String> properties = properties(id);
         properties.put("process.roles", "controller");
+        // Tidemark's brokers apply the policies.
+        properties.keySet().removeIf(key -> key.endsWith(".policy.class.name"));
         secureQuorum(properties, "controller-" + id);
         properties.put("metadata.log.dir", directory(id).getPath());
         return properties;

@@ -9,7 +9,7 @@ import java.util.Set;
 
 /**
  * The cluster of one test, as the tests' process operates it. The nodes run in another process, since their libraries are
- * of another version than the tests' own: only types of Java and of this file cross over. Nodes are named by their ids.
+ * of another version than the tests' own: only types of Java and of this folder cross over. Nodes are named by their ids.
  */
 interface Nodes {
     /**
@@ -72,6 +72,9 @@ interface Nodes {
     void stopBroker(int id);
 
     String clusterId();
+
+    /** Returns the calls that the policy of a test has noted since the last time. */
+    List<PolicyCall> takePolicyCalls();
 
     /** The errors that would have ended a node's process. */
     List<String> fatal();

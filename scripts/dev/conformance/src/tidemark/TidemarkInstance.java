@@ -74,6 +74,9 @@ public final class TidemarkInstance implements ClusterInstance {
                     config.brokerSecurityProtocol().name,
                     properties,
                     config.perServerOverrideProperties()));
+            if (properties.getOrDefault("alter.config.policy.class.name", "").startsWith(PolicyCall.TEST)) {
+                PolicyCall.follow(cluster);
+            }
         } catch (Nodes.RefusedException e) {
             throw new TestAbortedException(
                     "not applicable: Tidemark refuses the test's server properties: " + e.getMessage(), e);

@@ -43,6 +43,7 @@ public record BrokerConfig(
         HealthConfig health,
         ConsoleConfig console,
         SchemaRegistryConfig schemaRegistry,
+        PolicyConfig policies,
         SecurityConfig security,
         KeyValues shown) {
 
@@ -103,6 +104,7 @@ public record BrokerConfig(
                 health(reader, listeners, security),
                 ConsoleConfig.read(reader, listeners, security),
                 SchemaRegistryConfig.read(reader),
+                PolicyConfig.read(reader),
                 security,
                 reader.shown(roles));
     }

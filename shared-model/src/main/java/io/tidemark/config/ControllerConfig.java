@@ -69,6 +69,7 @@ public record ControllerConfig(
         List<QuorumVoter> voters = Controllers.ofController(reader, nodeId);
         boolean named = !reader.text("controller.quorum.voters").isEmpty();
         Promises.refuse(reader);
+        PolicyConfig.refuseWithoutBroker(reader);
         int electionMin = reader.integer("quorum.election.timeout.min.ms");
         int electionMax = reader.integer("quorum.election.timeout.max.ms");
         if (electionMin >= electionMax) {

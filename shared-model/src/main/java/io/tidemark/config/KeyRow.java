@@ -71,11 +71,6 @@ final class KeyRow {
         return new KeyRow(name, Key.Type.LIST, standard, null, List.of());
     }
 
-    /** A text that no request, page or log line shows. */
-    static KeyRow secret(String name) {
-        return new KeyRow(name, Key.Type.PASSWORD, null, null, List.of());
-    }
-
     /** A key with a limited choice of texts, the first of which is the default. */
     static KeyRow oneOf(String name, String... choices) {
         return new KeyRow(name, Key.Type.STRING, choices[0], null, List.of(choices));

@@ -37,6 +37,7 @@ public final class Keys {
         add(Set.of(NodeRole.BROKER), TransactionKeys.rows());
         add(Set.of(NodeRole.BROKER), ConsoleConfig.rows());
         add(Set.of(NodeRole.BROKER), SchemaRegistryConfig.rows());
+        add(Set.of(NodeRole.BROKER), PolicyConfig.rows());
         add(Set.of(NodeRole.CONTROLLER), controllers());
         add(Set.of(), requests());
     }

@@ -22,7 +22,7 @@ public record OidcConfig(String issuer, String clientId, String clientSecret, St
         return List.of(
                 KeyRow.text(ISSUER, null).says("URL of the OpenID Connect provider for single sign-on at the console."),
                 KeyRow.text(CLIENT_ID, null).says("Client id of the console at that provider."),
-                KeyRow.secret(CLIENT_SECRET).says("Secret of that client, unless it is a public one."),
+                KeyRow.of(CLIENT_SECRET, Key.Type.PASSWORD).says("Secret of that client, unless it is a public one."),
                 KeyRow.text(SCOPE, USUAL_SCOPE).says("Scopes that the console asks for, separated by spaces."));
     }
 

@@ -10,14 +10,9 @@ import java.util.Map;
 final class Promises {
     private static final String TIERS = "remote.log.storage.system.enable";
 
-    private static final String POLICY = "there are no policies for topics yet: remove the key, and create and change"
-            + " topics only with tools that check them";
-
     private static final Map<String, String> REFUSED = new LinkedHashMap<>();
 
     static {
-        REFUSED.put("create.topic.policy.class.name", POLICY);
-        REFUSED.put("alter.config.policy.class.name", POLICY);
         REFUSED.put(
                 "client.quota.callback.class",
                 "there are no plug-ins for quotas: remove the key, and set quotas for users, client ids and addresses"

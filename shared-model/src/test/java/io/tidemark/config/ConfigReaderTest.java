@@ -240,13 +240,7 @@ class ConfigReaderTest {
 
     /** A node without them would let through what Kafka stops. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "create.topic.policy.class.name=org.example.A",
-                "alter.config.policy.class.name=org.example.A",
-                "client.quota.callback.class=org.example.A",
-                "remote.log.storage.system.enable=true"
-            })
+    @ValueSource(strings = {"client.quota.callback.class=org.example.A", "remote.log.storage.system.enable=true"})
     void aPromiseThatCannotBeKeptIsRefusedWithTheRemedy(String line) {
         String key = line.substring(0, line.indexOf('='));
         assertThat(refused(Map.of(key, line.substring(key.length() + 1))).problems())
@@ -257,6 +251,14 @@ class ConfigReaderTest {
         assertThat(BrokerConfig.from(new ConfigReader("x", with(Map.of(key, ""))))
                         .nodeId())
                 .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {PolicyConfig.CREATE, PolicyConfig.ALTER})
+    void policyOfAControllerMustMoveToTheBrokers(String key) {
+        assertThatThrownBy(() -> ControllerConfig.from(
+                        new ConfigReader("x", with(Map.of("process.roles", "controller", key, "a.B")))))
+                .hasMessageContaining(key + ": brokers apply the policies");
     }
 
     /** U0.5, U4.4. */

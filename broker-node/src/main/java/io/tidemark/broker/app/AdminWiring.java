@@ -4,6 +4,7 @@ import io.tidemark.broker.api.admin.AdminApis;
 import io.tidemark.broker.api.admin.BackupHandler;
 import io.tidemark.broker.api.admin.DeletedTopicsHandler;
 import io.tidemark.broker.api.admin.MirrorHandler;
+import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.OwnResource;
@@ -15,6 +16,7 @@ record AdminWiring(
         BrokerContext broker,
         BrokerThreads threads,
         QuorumLink link,
+        QuorumPort policed,
         LoopWiring loops,
         CoordinatorWiring coordinators,
         DiskWiring disks)
@@ -28,7 +30,7 @@ record AdminWiring(
                         broker.node().clusterId(),
                         broker.id(),
                         broker.image(),
-                        link,
+                        policed,
                         link,
                         loops.publisher(),
                         config.autoTopicCreation(),

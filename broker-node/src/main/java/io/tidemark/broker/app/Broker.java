@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * those that it uses, and before {@link InService}. The order has these exceptions:
  *
  * <ul>
- *   <li>The authorizer and the certificates are loaded first, so that a wrong setting shows before a long recovery.
+ *   <li>The authorizer, policies and certificates are loaded first, so that a wrong setting shows before a long recovery.
  *   <li>An abrupt stop closes the health port first, and the link to the controllers before the network.
  *   <li>An orderly stop ends the threads even if an earlier step has failed.
  * </ul>
@@ -87,6 +87,7 @@ public final class Broker {
         this.health = health;
         BrokerContext broker = new BrokerContext(config, node, () -> brokerEpoch, this::image, () -> stopping, fatal);
         AccessWiring access = new AccessWiring(broker);
+        PolicyWiring policies = new PolicyWiring(broker);
         node.restrict(config.security());
         Optional<NodeIdentity> identity = NodeIdentity.ofNode(config.security(), config.nodeId(), config.roles());
         identity.ifPresent(health::callsControllersAs);
@@ -106,6 +107,7 @@ public final class Broker {
         this.quorum = parts.add(new QuorumWiring(broker, link, storage, threads, new AsMember()));
         parts.add(Part.onClose(secured::close));
         parts.add(access);
+        parts.add(policies);
         NetworkWiring network = parts.add(new NetworkWiring(broker, secured, storage.descriptors()));
         QuotaWiring quotas = parts.add(new QuotaWiring(broker, network, access));
         this.loops = parts.add(new LoopWiring(broker, storage, threads, quorum));
@@ -126,14 +128,15 @@ public final class Broker {
         storage.afterWatch(hangs::look);
         DiskWiring disks = parts.add(new DiskWiring(broker, storage, threads, quorum, partitions));
         parts.add(new Upkeep(broker, threads, jobs, storage, loops, health.clocks()));
+        QuorumPort policed = policies.before(quorum.link(), loops.publisher());
         CoordinatorWiring coordinators =
-                parts.add(new CoordinatorWiring(broker, loops, quorum.link(), network, access));
+                parts.add(new CoordinatorWiring(broker, loops, quorum.link(), policed, network, access));
         ConnectionLimits limits = parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
-        parts.add(new AdminWiring(broker, threads, quorum.link(), loops, coordinators, disks));
+        parts.add(new AdminWiring(broker, threads, quorum.link(), policed, loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new CutWiring(broker, quorum.link(), loops, coordinators, network));
         MirrorWiring mirrors = parts.add(new MirrorWiring(broker, partitions, network));
-        parts.add(new DriverWiring(broker, quorum.link(), loops, coordinators.groups(), network, mirrors));
+        parts.add(new DriverWiring(broker, policed, loops, coordinators.groups(), network, mirrors));
         parts.add(new TelemetryWiring(broker));
         LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
         FigureWiring figures = parts.add(new FigureWiring(broker, partitions, coordinators, network));

@@ -5,6 +5,7 @@ import io.tidemark.broker.api.admin.StreamsTopics;
 import io.tidemark.broker.api.groups.GroupApis;
 import io.tidemark.broker.api.groups.StreamsApis;
 import io.tidemark.broker.api.transactions.TransactionApis;
+import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.coordinator.group.GroupSettings;
@@ -35,10 +36,15 @@ final class CoordinatorWiring implements Part {
     private final Transactions transactions;
 
     CoordinatorWiring(
-            BrokerContext broker, LoopWiring loops, QuorumLink link, NetworkWiring network, AccessWiring access) {
+            BrokerContext broker,
+            LoopWiring loops,
+            QuorumLink link,
+            QuorumPort policed,
+            NetworkWiring network,
+            AccessWiring access) {
         Partitions partitions = loops.partitions();
         this.broker = broker;
-        this.streamsTopics = new StreamsTopics(broker.image(), link, loops.publisher(), MonoClock.SYSTEM);
+        this.streamsTopics = new StreamsTopics(broker.image(), policed, loops.publisher(), MonoClock.SYSTEM);
         GroupSettings settings = new GroupSettings(broker.config().groups());
         GroupConfigs configs = new GroupConfigs(settings);
         this.shares = new ShareWiring(broker, settings.share(), configs, partitions, link, network);

@@ -1,7 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.admin.TopicConfigs;
-import io.tidemark.broker.controllers.link.QuorumLink;
+import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.core.driver.Driver;
 import io.tidemark.broker.health.mirror.MirrorStatusHandler;
@@ -26,7 +26,7 @@ final class DriverWiring implements Part {
 
     DriverWiring(
             BrokerContext broker,
-            QuorumLink link,
+            QuorumPort link,
             LoopWiring loops,
             Groups groups,
             NetworkWiring network,

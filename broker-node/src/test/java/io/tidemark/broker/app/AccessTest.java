@@ -54,6 +54,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
@@ -489,7 +490,10 @@ class AccessTest {
                         "some.plugin.class", "a.Plugin",
                         "some.plugin.Password", "secret")
                 .forEach((key, value) -> assertThatThrownBy(() -> set(broker, key, value))
-                        .hasCauseInstanceOf(InvalidConfigurationException.class)
+                        .hasCauseInstanceOf(
+                                key.startsWith("ssl.")
+                                        ? InvalidRequestException.class
+                                        : InvalidConfigurationException.class)
                         .hasMessageContaining(key)
                         .hasMessageContaining("kept in the node's files; certificates are re-read by themselves"));
         assertThat(cluster.image().configs(io.tidemark.model.metadata.ConfigResource.broker(1)))

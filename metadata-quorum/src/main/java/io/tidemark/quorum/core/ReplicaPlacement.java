@@ -84,11 +84,14 @@ final class ReplicaPlacement {
     /** Returns why that many replicas cannot be placed, or null if they can. */
     String problem(int replicationFactor) {
         if (replicationFactor > all.size()) {
-            return "the replication factor " + replicationFactor + " is larger than the number of live brokers, "
-                    + all.size()
+            // Programs compare this text with Kafka's.
+            return "Unable to replicate the partition " + replicationFactor
+                    + " time(s): The target replication factor of " + replicationFactor
+                    + " cannot be reached because only " + all.size()
+                    + " broker(s) are registered or some brokers have all their log directories cordoned."
                     + (cordoned.isEmpty()
                             ? ""
-                            : "; the brokers " + cordoned
+                            : " The brokers " + cordoned
                                     + " do not count until their cordoned.log.dirs leaves a directory free");
         }
         return all.unfenced() == 0 ? "all brokers are fenced or shutting down" : null;

@@ -65,7 +65,7 @@ final class TopicCreation {
 
     private Problem problem(NewTopic topic) {
         if (image.topic(topic.name()) != null) {
-            return new Problem(ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + topic.name() + " already exists");
+            return new Problem(ErrorCode.TOPIC_ALREADY_EXISTS, "Topic '" + topic.name() + "' already exists.");
         }
         String other = names.collision(image, topic.name());
         if (other != null) {

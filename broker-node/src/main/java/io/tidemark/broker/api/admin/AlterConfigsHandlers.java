@@ -208,7 +208,10 @@ final class AlterConfigsHandlers {
             ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, wish.name());
             String problem = fileKeyProblem(wish).orElseGet(() -> defaultsProblem(wish, broker));
             if (problem != null) {
-                refuse(change, wish, Errors.INVALID_CONFIG, problem);
+                // Kafka has this code for a key of TLS that names no listener.
+                boolean ofTls =
+                        wish.edits().stream().anyMatch(edit -> edit.key().startsWith("ssl."));
+                refuse(change, wish, ofTls ? Errors.INVALID_REQUEST : Errors.INVALID_CONFIG, problem);
             } else {
                 cordons.refusal(broker, wish.edits())
                         .ifPresentOrElse(

@@ -125,9 +125,12 @@ final class CreateTopicsHandler implements ApiHandler {
                 return refusal;
             }
         } else if (topic.numPartitions() == 0 || topic.numPartitions() < DEFAULT) {
-            return new Refusal(Errors.INVALID_PARTITIONS, "the number of partitions must be positive, or -1");
+            return new Refusal(
+                    Errors.INVALID_PARTITIONS, "Number of partitions was set to an invalid non-positive value.");
         } else if (topic.replicationFactor() == 0 || topic.replicationFactor() < DEFAULT) {
-            return new Refusal(Errors.INVALID_REPLICATION_FACTOR, "the replication factor must be positive, or -1");
+            return new Refusal(
+                    Errors.INVALID_REPLICATION_FACTOR,
+                    "Replication factor must be larger than 0, or -1 to use the default value.");
         }
         String problem = TopicConfigs.problem(configs);
         return problem == null ? null : new Refusal(Errors.INVALID_CONFIG, problem);

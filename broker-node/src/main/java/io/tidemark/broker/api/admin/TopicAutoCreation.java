@@ -1,11 +1,14 @@
 package io.tidemark.broker.api.admin;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.net.Allowance;
 import io.tidemark.config.AutoTopicCreation;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,12 @@ final class TopicAutoCreation {
     private final AutoTopicCreation config;
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
+    /** The names that a policy has refused lately. A producer would ask for them several times a second. */
+    private final Cache<String, Boolean> forbidden = CacheBuilder.newBuilder()
+            .maximumSize(MAX_IN_FLIGHT)
+            .expireAfterWrite(Duration.ofSeconds(10))
+            .build();
+
     TopicAutoCreation(QuorumPort quorum, AutoTopicCreation config) {
         this.quorum = quorum;
         this.config = config;
@@ -46,7 +55,7 @@ final class TopicAutoCreation {
     void create(List<String> names, String client, Allowance allowance) {
         List<QuorumCommand.NewTopic> topics = new ArrayList<>();
         for (String name : names) {
-            if (inFlight.size() < MAX_IN_FLIGHT && inFlight.add(name)) {
+            if (forbidden.getIfPresent(name) == null && inFlight.size() < MAX_IN_FLIGHT && inFlight.add(name)) {
                 if (!allowance.takePartitions(config.partitions())) { // U5.7; the client asks for the topic again
                     inFlight.remove(name);
                     break;
@@ -66,7 +75,7 @@ final class TopicAutoCreation {
                         some(topics),
                         failure.toString());
             } else if (answer.reply() instanceof QuorumReply.Topics results) {
-                results.results().forEach(TopicAutoCreation::report);
+                results.results().forEach(this::report);
             } else {
                 LOG.warn("cannot create topic {} automatically: {}", some(topics), answer.reply());
             }
@@ -82,7 +91,10 @@ final class TopicAutoCreation {
         return topics.size() == 1 ? first : first + " and " + (topics.size() - 1) + " more topics";
     }
 
-    private static void report(QuorumReply.Topics.Result result) {
+    private void report(QuorumReply.Topics.Result result) {
+        if (result.error() == ErrorCode.POLICY_VIOLATION) {
+            forbidden.put(result.name(), true);
+        }
         if (result.error() != ErrorCode.NONE && result.error() != ErrorCode.TOPIC_ALREADY_EXISTS) {
             LOG.warn("cannot create topic {} automatically: {} {}", result.name(), result.error(), result.message());
         }
