@@ -5,8 +5,11 @@
     <Console name="out">
       <PatternLayout pattern="[%d] %p %m (%c)%n"/>
     </Console>
-    <Console name="audit">
+    <Console name="authorizer">
       <PatternLayout pattern="[%d] %p %enc{%.-2000m}{CRLF} (%c)%n"/>
+    </Console>
+    <Console name="audit">
+      <PatternLayout pattern="%m%n"/>
     </Console>
   </Appenders>
   <Loggers>
@@ -28,6 +31,9 @@
     <Logger name="org.rocksdb" level="warn"/>
     <Logger name="io.netty" level="warn"/>
     <Logger name="kafka.authorizer.logger" level="info" additivity="false">
+      <AppenderRef ref="authorizer"/>
+    </Logger>
+    <Logger name="tidemark.audit" level="info" additivity="false">
       <AppenderRef ref="audit"/>
     </Logger>
     <Root level="info">

@@ -16,15 +16,24 @@
       </Policies>
       <DefaultRolloverStrategy max="9"/>
     </RollingFile>
-    <!-- The audit log has files of its own, so that a refused client cannot push other lines out of node.log. Clients
+    <!-- The authorizer has files of its own, so that a refused client cannot push other lines out of node.log. Clients
          choose the names in it, so its lines are shortened and their line breaks are escaped. -->
-    <RollingFile name="audit" fileName="${directory}/authorizer.log" filePattern="${directory}/authorizer-%i.log"
+    <RollingFile name="authorizer" fileName="${directory}/authorizer.log" filePattern="${directory}/authorizer-%i.log"
                  createOnDemand="true">
       <PatternLayout pattern="[%d] %p %enc{%.-2000m}{CRLF}%n"/>
       <Policies>
         <SizeBasedTriggeringPolicy size="10 MB"/>
       </Policies>
       <DefaultRolloverStrategy max="9"/>
+    </RollingFile>
+    <!-- Each line of the audit log is JSON (docs/operating/audit.md). -->
+    <RollingFile name="audit" fileName="${directory}/audit.log" filePattern="${directory}/audit-%i.log.gz"
+                 createOnDemand="true">
+      <PatternLayout pattern="%m%n"/>
+      <Policies>
+        <SizeBasedTriggeringPolicy size="10 MB"/>
+      </Policies>
+      <DefaultRolloverStrategy max="30"/>
     </RollingFile>
   </Appenders>
   <Loggers>
@@ -51,6 +60,9 @@
     <Logger name="io.netty" level="warn"/>
     <!-- At info the authorizer logs refusals; at debug also the access that it allows. -->
     <Logger name="kafka.authorizer.logger" level="info" additivity="false">
+      <AppenderRef ref="authorizer"/>
+    </Logger>
+    <Logger name="tidemark.audit" level="info" additivity="false">
       <AppenderRef ref="audit"/>
     </Logger>
     <Root level="info">

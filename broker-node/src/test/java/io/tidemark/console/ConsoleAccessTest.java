@@ -283,7 +283,7 @@ class ConsoleAccessTest {
     }
 
     static List<Routes.Route> routes() {
-        return new Routes(new Backend(0, null, null, null, null, null, null, null, null), null).all();
+        return new Routes(new Backend(0, null, null, null, null, null, null, null, null, null), null).all();
     }
 
     private static void consume(String user) {

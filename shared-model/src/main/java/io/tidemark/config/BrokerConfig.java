@@ -18,6 +18,7 @@ import java.util.Set;
  * @param replicaSelector chooses the replica from which consumers should read
  * @param groups the given keys of consumer groups, which Kafka's coordinator reads
  * @param controlledShutdownMaxWaitMs longest time that a shutdown waits for leaders to move to other brokers
+ * @param audited true if the broker writes an audit log
  * @param shown the whole configuration as text, for administrators
  */
 public record BrokerConfig(
@@ -44,6 +45,7 @@ public record BrokerConfig(
         ConsoleConfig console,
         SchemaRegistryConfig schemaRegistry,
         PolicyConfig policies,
+        boolean audited,
         SecurityConfig security,
         KeyValues shown) {
 
@@ -105,8 +107,17 @@ public record BrokerConfig(
                 ConsoleConfig.read(reader, listeners, security),
                 SchemaRegistryConfig.read(reader),
                 PolicyConfig.read(reader),
+                audited(reader, listeners, security),
                 security,
                 reader.shown(roles));
+    }
+
+    private static boolean audited(ConfigReader reader, Listeners listeners, SecurityConfig security) {
+        String key = "audit.log.enable";
+        boolean secured = security.authorizer().isPresent()
+                || listeners.bound().stream().anyMatch(listener -> listener.protocol() != SecurityProtocol.PLAINTEXT);
+        reader.computed(key, secured);
+        return reader.has(key) ? reader.flag(key) : secured;
     }
 
     /** An inter-broker listener that does not exist has already been reported as a problem. */

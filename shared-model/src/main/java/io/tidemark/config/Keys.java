@@ -362,6 +362,8 @@ public final class Keys {
                 integer(NetworkConfig.SLOW_MS, 50, 1, MAX_INT)
                         .dynamic()
                         .says("A request that takes this long is slow, and `tidemark latency` explains it."),
+                KeyRow.of("audit.log.enable", Key.Type.BOOLEAN)
+                        .says("Whether audit.log is written; by default with TLS, SASL or an authorizer."),
                 integer("quota.window.num", 11, 1, MAX_INT)
                         .says("Samples over which the rate of a client is compared with its quota; 1 counts as 2."),
                 integer("quota.window.size.seconds", 1, 1, MAX_INT).says("Seconds of each sample of quota.window.num."),

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.Sets;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.net.CallHandler;
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
@@ -51,9 +52,11 @@ public final class ApiDispatcher implements CallHandler {
         this.clusterId = builder.clusterId;
         this.brokerId = builder.brokerId;
         this.handlers = new EnumMap<>(builder.handlers);
-        this.authorized = builder.authorization.isPresent();
-        builder.authorization.ifPresent(authorization -> handlers.replaceAll(
-                (api, handler) -> new AuthorizedHandler(authorization, AccessRules.of(api), handler)));
+        this.authorized = builder.authorization.isPresent() || builder.audit.enabled();
+        if (authorized) {
+            handlers.replaceAll((api, handler) ->
+                    new AuthorizedHandler(builder.authorization, builder.audit, image, AccessRules.of(api), handler));
+        }
         this.handlers.put(ApiKeys.API_VERSIONS, this::apiVersions);
         this.offered = offered(image.get().level());
     }
@@ -66,6 +69,7 @@ public final class ApiDispatcher implements CallHandler {
         private final int brokerId;
         private ClusterFeatures features = ClusterFeatures.LATEST;
         private Optional<Authorization> authorization = Optional.empty();
+        private AuditLog audit = AuditLog.OFF;
 
         /** @param image returns the image that this broker has applied, for the levels of features */
         public Builder(Supplier<ClusterImage> image, String clusterId, int brokerId) {
@@ -92,6 +96,11 @@ public final class ApiDispatcher implements CallHandler {
         /** Sets the authorizer. Without one, every client may do everything. */
         public Builder authorization(Optional<Authorization> value) {
             authorization = value;
+            return this;
+        }
+
+        public Builder audit(AuditLog log) {
+            audit = log;
             return this;
         }
 

@@ -1,16 +1,30 @@
 package io.tidemark.broker.api;
 
 import io.tidemark.broker.net.Call;
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.broker.security.access.Authorization;
+import io.tidemark.broker.security.access.Decisions;
 import io.tidemark.broker.security.access.Rights;
+import io.tidemark.model.metadata.ClusterImage;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 
-/** Gives each call the rights of its client, and passes it to the API's handler if it meets the API's rule (U3.4). */
-record AuthorizedHandler(Authorization authorization, AccessRules.Rule rule, ApiHandler handler) implements ApiHandler {
+/**
+ * Gives each call the rights of its client, lets the audit log watch it, and passes it to the API's handler if it meets the
+ * API's rule (U3.4).
+ */
+record AuthorizedHandler(
+        Optional<Authorization> authorization,
+        AuditLog audit,
+        Supplier<ClusterImage> image,
+        AccessRules.Rule rule,
+        ApiHandler handler)
+        implements ApiHandler {
     /** The most partitions in the refusal of AddPartitionsToTxn. One is enough to fail the producer. */
     private static final int MOST_REFUSED_PARTITIONS = 10_000;
 
@@ -18,12 +32,19 @@ record AuthorizedHandler(Authorization authorization, AccessRules.Rule rule, Api
     public void handle(Call call) {
         CallContext context = new CallContext(call);
         boolean peerBroker = call.peerBroker() >= 0;
-        if (!peerBroker && !authorization.decidesFor(context)) {
+        if (!peerBroker && authorization.isPresent() && !authorization.get().decidesFor(context)) {
             // U3.1. Clients retry after a closed connection, but give up after an authorization error.
             call.closeConnection("the broker is starting and has not loaded the ACLs yet; the client will retry");
             return;
         }
-        Rights rights = authorization.rightsOf(context, peerBroker, call.decisions());
+        Decisions decisions = call.decisions();
+        Rights rights = audit.watching(
+                authorization.isEmpty() ? Rights.ALL : authorization.get().rightsOf(context, peerBroker, decisions),
+                context,
+                decisions);
+        if (audit.enabled()) {
+            AuditedChange.watch(call, rights, image.get());
+        }
         Errors refusal = rule.refusal(rights, call.body());
         if (refusal == Errors.NONE) {
             call.grant(rights);

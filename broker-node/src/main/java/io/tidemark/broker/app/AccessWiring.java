@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
@@ -17,19 +18,24 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
-/** Runs the authorizer that the configuration of a broker names (U3.1). */
+/** Runs the authorizer that the configuration of a broker names (U3.1), and the audit log. */
 final class AccessWiring implements Part {
     private final BrokerContext broker;
     private final Optional<Authorization> authorization;
+    private final AuditLog audit;
 
     AccessWiring(BrokerContext broker) throws IOException {
         this.broker = broker;
         this.authorization = open(broker.config(), broker.node().clusterId());
+        this.audit = broker.config().audited() ? AuditLog.open(broker.id()) : AuditLog.OFF;
     }
 
     @Override
     public void register(Registry registry) {
-        registry.apis().authorization(authorization);
+        registry.apis().authorization(authorization).audit(audit);
+        if (audit.enabled()) {
+            registry.jobs().every(60_000, "count what the audit log has omitted", audit::endMinute);
+        }
     }
 
     /** Waits for the authorizer. Throws IOException if it fails, or if no administrator can log in. */
@@ -56,6 +62,11 @@ final class AccessWiring implements Part {
     @Override
     public void close() {
         authorization.ifPresent(Authorization::close);
+        audit.close();
+    }
+
+    AuditLog audit() {
+        return audit;
     }
 
     /** Returns nothing if no authorizer is set. */

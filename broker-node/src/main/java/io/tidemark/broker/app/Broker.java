@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.ClusterFeatures;
 import io.tidemark.broker.api.OwnHandlers;
+import io.tidemark.broker.api.admin.AuditedMirrors;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.LinkSettings;
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
@@ -96,7 +97,8 @@ public final class Broker {
                 config.security(),
                 identity.map(NodeIdentity::certificates),
                 broker.image(),
-                ListenerSecurity.Deadlines.USUAL);
+                ListenerSecurity.Deadlines.USUAL,
+                access.audit());
         health.watches(secured);
         LinkSettings link = BrokerSettings.link(config, node.clusterId(), rpc, identity);
         this.threads = new BrokerThreads("broker-" + broker.id() + "-");
@@ -136,7 +138,8 @@ public final class Broker {
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new CutWiring(broker, quorum.link(), loops, coordinators, network));
         MirrorWiring mirrors = parts.add(new MirrorWiring(broker, partitions, network));
-        parts.add(new DriverWiring(broker, policed, loops, coordinators.groups(), network, mirrors));
+        parts.add(new DriverWiring(
+                broker, new AuditedMirrors(policed, access.audit()), loops, coordinators.groups(), network, mirrors));
         parts.add(new TelemetryWiring(broker));
         LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
         FigureWiring figures = parts.add(new FigureWiring(broker, partitions, coordinators, network));
@@ -153,6 +156,7 @@ public final class Broker {
                         broker.image(),
                         health.departures(),
                         access.authorization(),
+                        access.audit(),
                         network.relay("console-users", partitions),
                         network.relay("console", partitions),
                         quorum.link(),

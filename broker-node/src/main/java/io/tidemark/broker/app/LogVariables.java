@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.admin.LogLevels;
+import io.tidemark.broker.security.access.AuditLog;
 import java.util.Map;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
 
@@ -15,6 +16,7 @@ final class LogVariables {
     static void apply(Map<String, String> environment) {
         // A configuration that was written for Kafka lacks these. config/log4j2.xml has the reasons.
         LogLevels.setUnlessConfigured("org.apache.ratis", "WARN");
+        LogLevels.setUnlessConfigured(AuditLog.LOGGER, "INFO");
         LogLevels.setUnlessConfigured(OAuthBearerValidatorCallbackHandler.class.getName(), "ERROR");
         if (!environment.getOrDefault(ROOT, "").isBlank()) {
             set(ROOT, LogLevels.ROOT, environment.get(ROOT).strip());

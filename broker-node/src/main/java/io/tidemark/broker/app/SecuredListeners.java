@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.TlsEngines;
 import io.tidemark.broker.net.peer.PeerSecurity;
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.broker.security.login.ListenerValues;
 import io.tidemark.broker.security.login.Logins;
 import io.tidemark.broker.security.login.Principals;
@@ -36,6 +37,7 @@ final class SecuredListeners implements MetricSource {
     private final Optional<Certificates> nodes;
     private final Supplier<ClusterImage> image;
     private final ListenerSecurity.Deadlines deadlines;
+    private final AuditLog audit;
     private final Map<String, ListenerSecurity> listeners = new HashMap<>();
     private final List<Certificates> certificates = new ArrayList<>();
     private final List<Runnable> closers = new ArrayList<>();
@@ -53,7 +55,9 @@ final class SecuredListeners implements MetricSource {
             SecurityConfig config,
             Optional<Certificates> nodes,
             Supplier<ClusterImage> image,
-            ListenerSecurity.Deadlines deadlines) {
+            ListenerSecurity.Deadlines deadlines,
+            AuditLog audit) {
+        this.audit = audit;
         this.config = config;
         this.nodes = nodes;
         this.image = image;
@@ -117,7 +121,8 @@ final class SecuredListeners implements MetricSource {
                         ? ofANode(tls.certificates()).and(withRole(tls.certificates(), keys))
                         : chain -> false,
                 () -> image.get().index() >= 0,
-                deadlines);
+                deadlines,
+                audit);
     }
 
     private TlsEngines engines(Listener listener, Map<String, String> keys, boolean interBroker) {

@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.net.ListenerSecurity;
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.ConfigReader;
@@ -108,7 +109,8 @@ final class StartCheck {
                                         broker.security(),
                                         Optional.empty(),
                                         () -> ClusterImage.EMPTY,
-                                        ListenerSecurity.Deadlines.USUAL)
+                                        ListenerSecurity.Deadlines.USUAL,
+                                        AuditLog.OFF)
                                 .close()));
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.broker.security.access.Rights;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -124,6 +125,9 @@ public interface Call extends Frame {
     default void respondAndClose(AbstractResponse response) {
         respond(response);
     }
+
+    /** Lets one observer see the response, also if the client has left. Must be called before the handler receives the call. */
+    default void beforeResponse(Consumer<AbstractResponse> observer) {}
 
     /** Completes the call without sending a byte (Produce with acks=0). Returns the same as {@link #respond}. */
     boolean respondEmpty();

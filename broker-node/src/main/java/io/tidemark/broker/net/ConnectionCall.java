@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -51,6 +52,7 @@ final class ConnectionCall implements Call {
     private int answerBytes;
     private Allowance allowance = Allowance.UNLIMITED;
     private Rights rights = Rights.NONE;
+    private Consumer<AbstractResponse> observer = response -> {};
 
     /** Takes over the caller's reference to the frame. */
     ConnectionCall(
@@ -177,6 +179,11 @@ final class ConnectionCall implements Call {
     }
 
     @Override
+    public void beforeResponse(Consumer<AbstractResponse> next) {
+        observer = next;
+    }
+
+    @Override
     public void chargeTo(Allowance charged) {
         allowance = charged;
     }
@@ -203,6 +210,7 @@ final class ConnectionCall implements Call {
 
     /** Returns the parts to send; null if the connection is closed, or is closed for a failure of the encoding. */
     private List<Object> encode(AbstractResponse given) {
+        observer.accept(given);
         if (!connection.open()) {
             MessageEncoder.releaseRegions(given);
             onLoop(progress::finish);

@@ -199,10 +199,14 @@ final class Gate extends ChannelInboundHandlerAdapter {
         admitted = true;
         stopWaiting();
         listener.counts.count(LoginCounts.Kind.SUCCEEDED);
+        if (login == null) {
+            listener.noteLogin(principal, address, null, identity.protocol().name);
+        }
         connection.limitRequests(Integer.MAX_VALUE);
     }
 
     private void refuse(String reason) {
+        listener.noteLogin(null, address, null, reason);
         listener.counts.count(LoginCounts.Kind.FAILED);
         connection.close(Login.printable(reason));
     }
@@ -225,6 +229,7 @@ final class Gate extends ChannelInboundHandlerAdapter {
             return true;
         }
         listener.counts.count(LoginCounts.Kind.FAILED);
+        listener.noteLogin(null, address, null, "the client sends a request without a login");
         if (key == ApiKeys.API_VERSIONS.id) {
             throw new InvalidFrameException(
                     "the client asks for ApiVersions more than " + MAX_EARLY_REQUESTS + " times without a login");

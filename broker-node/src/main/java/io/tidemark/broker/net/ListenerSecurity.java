@@ -1,16 +1,20 @@
 package io.tidemark.broker.net;
 
+import io.tidemark.broker.security.access.AuditEvent;
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.broker.security.login.ListenerValues;
 import io.tidemark.broker.security.login.Logins;
 import io.tidemark.broker.security.login.Principals;
 import io.tidemark.node.MetricSource;
 import io.tidemark.tls.NodeName;
+import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** Holds what all connections of a listener share for their encryption and authentication (U1.1). Thread-safe. */
 public final class ListenerSecurity {
@@ -38,6 +42,7 @@ public final class ListenerSecurity {
     final BooleanSupplier knowsUsers;
     final Deadlines deadlines;
     final LoginCounts counts;
+    private final AuditLog audit;
 
     /**
      * Collects the parts of a listener.
@@ -57,7 +62,9 @@ public final class ListenerSecurity {
             boolean interBroker,
             Predicate<X509Certificate[]> ofANode,
             BooleanSupplier knowsUsers,
-            Deadlines deadlines) {
+            Deadlines deadlines,
+            AuditLog audit) {
+        this.audit = audit;
         this.values = values;
         this.principals = principals;
         this.tls = tls;
@@ -67,6 +74,11 @@ public final class ListenerSecurity {
         this.knowsUsers = knowsUsers;
         this.deadlines = deadlines;
         this.counts = new LoginCounts(values.name());
+    }
+
+    /** Tells the audit log of a login, which has failed if the principal is null. */
+    public void noteLogin(KafkaPrincipal principal, InetAddress address, String client, String detail) {
+        audit.login(AuditEvent.Who.of(principal, address, client), values.name(), detail);
     }
 
     public MetricSource metrics() {

@@ -6,6 +6,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.tidemark.broker.security.login.Login;
 import io.tidemark.broker.security.login.Logins;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -43,10 +45,12 @@ final class LoginSteps {
     private final ChannelHandlerContext context;
     private final Guarded connection;
     private final Login login;
+    private final InetAddress address;
     private final Consumer<KafkaPrincipal> loggedIn;
 
     private State state = State.NEW;
     private String mechanism;
+    private String client;
     private int steps;
 
     /** As of {@link System#nanoTime}; null if the session never ends. */
@@ -68,6 +72,7 @@ final class LoginSteps {
         this.context = context;
         this.connection = connection;
         this.login = login;
+        this.address = ((InetSocketAddress) context.channel().remoteAddress()).getAddress();
         this.loggedIn = loggedIn;
     }
 
@@ -114,8 +119,9 @@ final class LoginSteps {
         }
         steps = 0;
         byte[] bytes = copy(frame);
-        SaslHandshakeRequest request = (SaslHandshakeRequest)
-                RequestParser.parse(ByteBuffer.wrap(bytes)).body();
+        RequestParser.Parsed parsed = RequestParser.parse(ByteBuffer.wrap(bytes));
+        SaslHandshakeRequest request = (SaslHandshakeRequest) parsed.body();
+        client = Login.printable(String.valueOf(parsed.header().clientId()));
         mechanism = Login.printable(request.data().mechanism());
         if (state == State.IN) {
             renewalStart = System.nanoTime();
@@ -159,6 +165,7 @@ final class LoginSteps {
             return;
         }
         if (step instanceof Login.Succeeded succeeded) {
+            note(succeeded.principal(), mechanism);
             state = State.IN;
             sessionEnd = succeeded.renewNanos();
             if (renewalStart == null) {
@@ -173,10 +180,15 @@ final class LoginSteps {
 
     /** Nothing more is read, and the connection closes after a delay (U1.9). */
     private void fail(String reason) {
+        note(null, mechanism + ": " + reason);
         listener.counts.count(renewalStart == null ? LoginCounts.Kind.FAILED : LoginCounts.Kind.RENEWAL_FAILED);
         connection.refuse(
                 "the login with " + mechanism + " failed: " + reason,
                 listener.values.integer("connection.failed.authentication.delay.ms"));
+    }
+
+    private void note(KafkaPrincipal principal, String detail) {
+        listener.noteLogin(principal, address, client, detail);
     }
 
     /** Called when the connection has ended. */

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -39,6 +40,7 @@ final class RelayedCall implements Call {
 
     private Allowance allowance = Allowance.UNLIMITED;
     private Rights rights = Rights.NONE;
+    private Consumer<AbstractResponse> observer = response -> {};
 
     private RelayedCall(Caller caller, ByteBuffer frame, Executor workers) throws InvalidFrameException {
         this.caller = caller;
@@ -76,6 +78,7 @@ final class RelayedCall implements Call {
     }
 
     private ByteBuffer encode(AbstractResponse response) {
+        observer.accept(response);
         try {
             if (response instanceof FetchResponse fetch) {
                 fetch.data().responses().forEach(topic -> topic.partitions().forEach(RelayedCall::load));
@@ -168,6 +171,11 @@ final class RelayedCall implements Call {
     @Override
     public Allowance allowance() {
         return allowance;
+    }
+
+    @Override
+    public void beforeResponse(Consumer<AbstractResponse> next) {
+        observer = next;
     }
 
     @Override

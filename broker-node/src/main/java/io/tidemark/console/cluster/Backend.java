@@ -3,6 +3,7 @@ package io.tidemark.console.cluster;
 import io.tidemark.broker.controllers.link.LinkSettings;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.net.relay.Relay;
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
@@ -29,6 +30,7 @@ public record Backend(
         Supplier<ClusterImage> image,
         Departures departures,
         Optional<Authorization> authorization,
+        AuditLog audit,
         Relay requests,
         Relay questions,
         QuorumLink quorum,

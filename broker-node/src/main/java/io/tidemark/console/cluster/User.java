@@ -19,6 +19,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * The user of one API call. Handlers check and filter by its ACLs here before they show data that no Kafka request has
@@ -40,9 +41,12 @@ public final class User implements Sight {
     public User(Caller caller, Backend backend) {
         this.caller = caller;
         this.image = backend.image().get();
-        this.rights = backend.authorization()
-                .map(authorizer -> authorizer.rightsOf(caller.asking(ApiKeys.ENVELOPE), false, new Decisions()))
+        AuthorizableRequestContext asking = caller.asking(ApiKeys.ENVELOPE);
+        Decisions decisions = new Decisions();
+        Rights granted = backend.authorization()
+                .map(authorizer -> authorizer.rightsOf(asking, false, decisions))
                 .orElse(Rights.ALL);
+        this.rights = backend.audit().watching(granted, asking, decisions);
     }
 
     public Caller caller() {

@@ -150,6 +150,7 @@ public final class Entrance {
                             401,
                             "the token has expired; if it is new, compare the clocks of its issuer and the broker");
                 }
+                note(request, in.principal(), mechanism);
                 return sessions.begin(in.principal(), () -> unchanged.getAsBoolean() && inTime.getAsBoolean());
             }
             reason = ((Login.Failed) step).reason();
@@ -165,7 +166,12 @@ public final class Entrance {
     /** Counts and logs a failed login. */
     void failed(Request request, String reason) {
         failures.failed(request.address());
+        note(request, null, reason);
         complaints.log("a login at the console from " + request.address().getHostAddress() + " failed: " + reason);
+    }
+
+    private void note(Request request, KafkaPrincipal principal, String detail) {
+        security.ifPresent(rules -> rules.noteLogin(principal, request.address(), Caller.CLIENT_ID, detail));
     }
 
     /** The result is true for as long as the user's SCRAM credential stays as it is now. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ConsoleConfig;
@@ -113,7 +114,7 @@ class ConsolePortTest {
         BrokerConfig config = BrokerConfig.from(new ConfigReader("test", keys));
         ConsoleWiring part = new ConsoleWiring(
                 new BrokerContext(config, null, null, () -> image, null, null),
-                new SecuredListeners(config.listeners(), config.security(), Optional.empty(), null, null),
+                new SecuredListeners(config.listeners(), config.security(), Optional.empty(), null, null, AuditLog.OFF),
                 address -> false,
                 null);
         part.start();

@@ -12,6 +12,7 @@ import io.tidemark.broker.net.ListenerSettings;
 import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.NetSettings;
 import io.tidemark.broker.net.RawClient;
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.config.Listener;
 import io.tidemark.config.Listeners;
 import io.tidemark.config.SecurityConfig;
@@ -66,7 +67,12 @@ public final class OneListener implements AutoCloseable {
                 ? Optional.of(Certificates.open("CONTROLLER", config.ofListener("CONTROLLER")))
                 : Optional.empty();
         secured = new SecuredListeners(
-                new Listeners(bound, bound, interBroker ? NAME : "OTHER"), config, nodes, quorum, deadlines);
+                new Listeners(bound, bound, interBroker ? NAME : "OTHER"),
+                config,
+                nodes,
+                quorum,
+                deadlines,
+                AuditLog.OFF);
         ApiDispatcher.Builder builder = TestApis.withoutPartitions(quorum, 1);
         LoginApis.register(builder);
         ApiDispatcher apis = builder.build();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.net.InetAddresses;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.RawClient;
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.Listener;
 import io.tidemark.config.Listeners;
@@ -133,7 +134,8 @@ class TokenLoginTest {
                 new SecurityConfig(keys, Optional.empty()),
                 Optional.empty(),
                 () -> ClusterImage.EMPTY,
-                ListenerSecurity.Deadlines.USUAL);
+                ListenerSecurity.Deadlines.USUAL,
+                AuditLog.OFF);
         try (AutoCloseable closed = secured::close) {
             Entrance entrance = new Entrance(web, secured.of("WEB"), ClusterImage.EMPTY::access);
             Function<Map<String, String>, Request> session = credential ->

@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.admin;
 
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +40,9 @@ final class LoggerChange {
             return new ApiError(
                     Errors.INVALID_CONFIG,
                     "the logger " + edit.key() + " does not exist; describe the broker's loggers to see their names");
+        }
+        if (edit.key().equals(AuditLog.LOGGER)) {
+            return new ApiError(Errors.INVALID_CONFIG, "no request can silence the audit log; see audit.log.enable");
         }
         return switch (edit.kind()) {
             case SET ->

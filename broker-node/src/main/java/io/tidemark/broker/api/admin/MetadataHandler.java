@@ -156,7 +156,7 @@ final class MetadataHandler implements ApiHandler {
             }
         }
         if (!missing.isEmpty() && creates) {
-            autoCreation.create(missing, QuorumRequest.requester(call), call.allowance());
+            autoCreation.create(missing, QuorumRequest.requester(call), call.allowance(), call.rights());
         }
     }
 

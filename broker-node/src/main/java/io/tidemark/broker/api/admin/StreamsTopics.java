@@ -65,11 +65,10 @@ public final class StreamsTopics {
         claim(topics).forEach(topic -> add(topic, change));
         change.charge(call.allowance(), QuorumCommand.NewTopic::partitions);
         String client = QuorumRequest.requester(call);
-        change.submit(
-                quorum,
-                TIMEOUT_MS,
-                rows -> new QuorumCommand.CreateTopics(rows, false, client),
-                outcomes -> ended(outcomes, retryMs));
+        change.submit(quorum, TIMEOUT_MS, rows -> new QuorumCommand.CreateTopics(rows, false, client), outcomes -> {
+            outcomes.forEach(one -> TopicAutoCreation.note(call.rights(), one.name(), one.error()));
+            ended(outcomes, retryMs);
+        });
         return failures(topics);
     }
 

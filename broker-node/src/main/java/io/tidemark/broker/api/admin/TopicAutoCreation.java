@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.net.Allowance;
+import io.tidemark.broker.security.access.Rights;
 import io.tidemark.config.AutoTopicCreation;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +54,7 @@ final class TopicAutoCreation {
      * Creates the topics that are not being created yet. Requires {@link #enabled} and valid names. The result appears
      * in the cluster's image.
      */
-    void create(List<String> names, String client, Allowance allowance) {
+    void create(List<String> names, String client, Allowance allowance, Rights rights) {
         List<QuorumCommand.NewTopic> topics = new ArrayList<>();
         for (String name : names) {
             if (forbidden.getIfPresent(name) == null && inFlight.size() < MAX_IN_FLIGHT && inFlight.add(name)) {
@@ -70,16 +72,24 @@ final class TopicAutoCreation {
         quorum.submit(new QuorumCommand.CreateTopics(topics, false, client)).whenComplete((answer, failure) -> {
             topics.forEach(topic -> inFlight.remove(topic.name()));
             if (failure != null) {
+                topics.forEach(topic -> note(rights, topic.name(), Errors.REQUEST_TIMED_OUT));
                 LOG.warn(
                         "cannot create topic {} automatically: no answer from the controllers: {}",
                         some(topics),
                         failure.toString());
             } else if (answer.reply() instanceof QuorumReply.Topics results) {
                 results.results().forEach(this::report);
+                results.results()
+                        .forEach(one -> note(
+                                rights, one.name(), Errors.forCode(one.error().clientCode())));
             } else {
                 LOG.warn("cannot create topic {} automatically: {}", some(topics), answer.reply());
             }
         });
+    }
+
+    static void note(Rights rights, String topic, Errors error) {
+        rights.noteChange("topic:" + topic, "automatic creation", Set.of(error));
     }
 
     /**

@@ -24,7 +24,7 @@ record FetchAccess(Rights rights, boolean asBroker) {
                 && call.listenerName().equals(interBrokerListener)
                 && rights.hasOnCluster(AclOperation.CLUSTER_ACTION);
         boolean asBroker = request.isFromFollower() || repairs;
-        if (!rights.limited()) {
+        if (rights.equals(Rights.ALL)) {
             return asBroker ? OF_BROKER : OPEN;
         }
         // No ACL can take the right from a broker's certificate (U4.5).

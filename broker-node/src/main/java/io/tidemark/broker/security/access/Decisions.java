@@ -1,9 +1,13 @@
 package io.tidemark.broker.security.access;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Remembers the authorizer's decisions for one connection, whose principal and address never change, until the ACLs
@@ -17,6 +21,17 @@ public final class Decisions {
     private final Set<String> writable = new HashSet<>();
     private CompletableFuture<Boolean> writesAnyTopic;
     private long version = Rights.UNVERSIONED;
+
+    private record Use(int api, ResourceType type, String name) {}
+
+    /** The accesses that the audit log has. They outlast changes of the ACLs. */
+    private final Set<Use> used = ConcurrentHashMap.newKeySet();
+
+    /** True unless the connection is known to have used this resource with this API. Any thread may call this method. */
+    public boolean isFirstUse(int api, ResourceType type, String name) {
+        Use use = new Use(api, type, Ascii.truncate(Strings.nullToEmpty(name), AuditEvent.LONGEST_NAME, ""));
+        return !used.contains(use) && (used.size() >= MAX_TOPICS || used.add(use));
+    }
 
     /** Forgets everything unless it was decided under this version of the ACLs. */
     Decisions at(long current) {

@@ -14,7 +14,7 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /** Asks the authorizer about the client of one request, unless its connection remembers the answer. */
 final class RequestRights implements Rights {
-    /** The client chooses how many resources it names, and each line of the audit log is written on an event loop. */
+    /** The client chooses how many resources it names, and each line of the authorizer's log is written on an event loop. */
     static final int MAX_LOGGED_REFUSALS = 100;
 
     private final Authorization authorization;

@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -51,6 +52,9 @@ public interface Rights {
 
     /** False if this broker has no authorizer, so that every answer is true. */
     boolean limited();
+
+    /** Tells the audit log, if there is one, the outcome of a change that the request has asked for. Any thread may call. */
+    default void noteChange(String resource, String detail, Set<Errors> errors) {}
 
     /** Returns who the client is for the authorizer. */
     default Standing standing() {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class KeysOfKafkaTest {
     private static final Set<String> NOT_SHOWN_BY_KAFKA = Set.of(
             // Kafka has no such key.
+            "audit.log.enable",
             "balance.max.rate.bytes",
             "balance.mode",
             "balance.paused.until.ms",

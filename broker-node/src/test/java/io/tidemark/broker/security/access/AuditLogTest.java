@@ -2,40 +2,59 @@ package io.tidemark.broker.security.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.util.concurrent.MoreExecutors;
+import io.tidemark.broker.security.access.AuditEvent.Kind;
+import io.tidemark.broker.security.access.AuditEvent.Who;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.apache.logging.log4j.core.LoggerContext;
-import org.apache.logging.log4j.core.config.ConfigurationSource;
-import org.apache.logging.log4j.core.config.xml.XmlConfiguration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** U3.2: the shipped logging configuration gives the authorizer a file of its own. */
 @Tag("core")
 class AuditLogTest {
-    @TempDir
-    Path logs;
+    private final List<String> lines = new ArrayList<>();
+    private final AuditLog log = new AuditLog(1, MoreExecutors.newDirectExecutorService(), lines::add);
+
+    private void add(Kind kind, String user, String resource) {
+        log.add(new AuditEvent(kind, new Who(user, "127.0.0.1", "c"), "Fetch", resource, null, "ok"));
+    }
 
     @Test
-    void clientCannotForgeOrInflateLinesWithTheNameOfAResource() throws IOException {
-        Path shipped = Files.writeString(
-                logs.resolve("log4j2.xml"),
-                Files.readString(Path.of("../config/log4j2.xml"))
-                        .replace("${sys:tidemark.log.dir:-logs}", logs.toString()));
-        Path audit = logs.resolve("authorizer.log");
-        try (LoggerContext context = new LoggerContext("audit")) {
-            context.start(new XmlConfiguration(context, ConfigurationSource.fromUri(shipped.toUri())));
-            assertThat(audit).as("a node without refusals").doesNotExist();
-            context.getLogger("kafka.authorizer.logger").debug("Allowed");
-            context.getLogger("kafka.authorizer.logger").info("Denied a\nforged line {}", "x".repeat(30_000));
+    void textOfAUserStaysInItsField() throws IOException {
+        String text = "\"}\r\n{\"outcome\":\"\\" + (char) 0x2028 + (char) 0x85 + (char) 0xd800;
+        add(Kind.REFUSAL, text, "x".repeat(30_000));
+        assertThat(lines).singleElement().asString().matches("[ -~]{1,600}");
+        assertThat(new ObjectMapper().readTree(lines.get(0)).get("principal").asText())
+                .isEqualTo(text);
+    }
+
+    @Test
+    void floodIsCountedAndHidesNeitherOtherUsersNorChanges() {
+        IntStream.range(0, 5_000).forEach(i -> add(Kind.REFUSAL, "loud", "t" + i));
+        assertThat(String.join("", lines).length()).isBetween(200_000, 201_000);
+        int written = lines.size();
+        lines.clear();
+        for (int i = 0; i < 12; i++) {
+            add(Kind.REFUSAL, "quiet", "t");
+            add(Kind.CHANGE, "loud", "t");
         }
-        assertThat(Files.readAllLines(audit))
-                .singleElement()
-                .asString()
-                .contains("Denied a\\nforged line")
-                .hasSizeLessThan(2_100);
-        assertThat(logs.resolve("node.log")).isEmptyFile();
+        assertThat(lines).hasSize(10 + 12);
+        lines.clear();
+        log.endMinute();
+        add(Kind.REFUSAL, "loud", "t");
+        assertThat(lines)
+                .hasSize(3)
+                .anySatisfy(line -> assertThat(line).contains("Omitted", "loud", "\"" + (5_000 - written) + "\""))
+                .anySatisfy(line -> assertThat(line).contains("Omitted", "quiet", "\"2\""));
+    }
+
+    @Test
+    void floodOfManyUsersIsBoundedToo() {
+        IntStream.range(0, 20_000).forEach(i -> add(Kind.LOGIN, "user" + i, "t".repeat(300)));
+        log.close();
+        assertThat(String.join("", lines).length()).isBetween(1_000_000, 1_030_000);
     }
 }
