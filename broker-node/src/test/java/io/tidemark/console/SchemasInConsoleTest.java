@@ -135,14 +135,14 @@ class SchemasInConsoleTest {
                     .click("Search")
                     .shows("Download 4 records", "could not decode 1 record", registry.json());
             browser.click(By.cssSelector("details.record summary")).shows("Avro, schema ", "\"name\": \"Änne\"");
-            browser.click("number").showsIn("details.record summary", "-90210").picture("schemas-light");
+            browser.click("number").showsIn("details.record summary", "-90210").fits("schemas");
             browser.click("schema").showsIn("pre", "timestamp-millis");
             browser.look(390, "dark");
             browser.open("topics/orders/records?from=4")
                     .shows("Download 3 records")
                     .click(By.cssSelector("details.record summary"));
             browser.shows("79 74 69 63 73 00 00 00  ytics...", "the registry does not have it")
-                    .picture("schemas-dark-390");
+                    .fits("schemas-hex");
 
             browser.driver.executeCdpCommand(
                     "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));

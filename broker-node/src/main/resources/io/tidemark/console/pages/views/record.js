@@ -25,9 +25,8 @@ function hexDump(field) {
   return Array.from({ length: Math.ceil(all.length / width) }, (none, line) => {
     const some = all.slice(width * line, width * line + width);
     const start = (width * line).toString(16).padStart(4, "0");
-    return `${start}  ${hexOf(some)
-      .join(" ")
-      .padEnd(3 * width)} ${charactersOf(some).replace(/[^ -~]/g, ".")}`;
+    const hex = hexOf(some).join(" ");
+    return `${start}  ${hex.padEnd(3 * width)} ${charactersOf(some).replace(/[^ -~]/g, ".")}`;
   }).join("\n");
 }
 
