@@ -145,6 +145,7 @@ class AuditTest {
         String secret = "hush".repeat(10) + "AAA=";
         cluster.addUser("bob");
         Map<String, Object> login = cluster.clientOf("bob");
+        login.put("client.id", "adminclient");
         try (Admin bob = Admin.create(login)) {
             assertThatThrownBy(bob.deleteTopics(List.of("t")).all()::get)
                     .hasCauseInstanceOf(TopicAuthorizationException.class);
