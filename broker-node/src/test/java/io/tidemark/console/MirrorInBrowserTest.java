@@ -50,10 +50,7 @@ class MirrorInBrowserTest {
                             .body())
                     .contains("SOURCE_DELETED");
             browser.shows("stopped", "mirror old: orders-0, orders-1");
-            for (int width : List.of(390, 1280)) {
-                browser.look(width, "light");
-                browser.picture("mirror-" + width);
-            }
+            browser.fits("mirror");
             assertThat(browser.errors()).isEmpty();
         }
     }

@@ -55,11 +55,7 @@ record MirrorApi(OwnResources resources) {
                         rows.get(0).mode().name(),
                         rows.stream().anyMatch(row -> row.stop() != null),
                         rows.stream().mapToLong(MirrorProgress::behind).sum(),
-                        rows.stream()
-                                .mapToLong(row ->
-                                        row.source() == null ? 0 : row.source().delayMs())
-                                .max()
-                                .orElseThrow()))
+                        rows.stream().mapToLong(MirrorStatus::delayOf).max().orElseThrow()))
                 .sorted(Comparator.comparing(Copy::stopped)
                         .thenComparingLong(Copy::delayMs)
                         .reversed()

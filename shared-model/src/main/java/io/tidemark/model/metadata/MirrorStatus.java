@@ -86,8 +86,8 @@ public record MirrorStatus(
                     "nothing is copied, because the controllers were recovered from an image that may lack a switch; if there was none, repeat 'tidemark mirror start "
                             + mirror.name() + "'");
         }
-        obstacles.addAll(
-                grouped(rows, row -> row.stop() == null ? null : row.stop().reason()));
+        obstacles.addAll(grouped(
+                rows, row -> row.stop() == null ? null : row.stop().reason() + remedy(row.stop(), mirror.name())));
         List<String> notes = notesOf(driver);
         notes.addAll(grouped(
                 copied,
@@ -97,8 +97,7 @@ public record MirrorStatus(
         if (progress != null && rows.size() < count) {
             notes.add("no leader has reported on " + Quantities.count(count - rows.size(), "partition"));
         }
-        long delayMs =
-                copied.stream().mapToLong(row -> row.source().delayMs()).max().orElse(0);
+        long delayMs = copied.stream().mapToLong(MirrorStatus::delayOf).max().orElse(0);
         boolean caughtUp = obstacles.isEmpty()
                 && rows.size() >= count
                 && delayMs <= CAUGHT_UP_MS
@@ -119,6 +118,22 @@ public record MirrorStatus(
                 notes,
                 driver,
                 rows);
+    }
+
+    /** Returns the delay of a partition. Whatever a failing source has taken since the last contact is missing too. */
+    public static long delayOf(MirrorProgress row) {
+        boolean cutOff = row.stop() != null && !row.stopped();
+        return row.source() == null
+                ? 0
+                : Math.max(row.source().delayMs(), cutOff ? row.source().contactAgoMs() : 0);
+    }
+
+    private static String remedy(MirrorProgress.Stop stop, String mirror) {
+        String rewind = "; 'tidemark mirror rewind " + mirror + "' ";
+        if (stop.anew()) {
+            return rewind + "keeps the copy under another name, and 'drop' deletes it";
+        }
+        return stop.cutAt() >= 0 ? rewind + "sets them aside, and copies on" : "";
     }
 
     private static List<String> notesOf(DriverReport driver) {

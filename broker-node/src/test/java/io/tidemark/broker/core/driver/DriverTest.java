@@ -144,7 +144,7 @@ class DriverTest {
         source.ends("in", 300);
         copy.stops.put("in", new MirrorProgress.Stop(MirrorProgress.Cause.DIVERGED, "it diverges", 80, false));
         assertThat(copied(250)).isEqualTo(80);
-        assertThat(round().obstacles()).containsExactly("in-0: it diverges");
+        assertThat(round().obstacles()).singleElement().asString().contains("in-0: it diverges", "mirror rewind old");
     }
 
     @Test
@@ -339,5 +339,12 @@ class DriverTest {
         round();
         copy.lost = 0;
         assertThat(round().notes()).anyMatch(line -> line.startsWith("topic in lacks 7 offsets"));
+    }
+
+    @Test
+    void silenceOfAFailingSourceCountsAsDelay() {
+        copy.silentMs = 60_000;
+        copy.stops.put("in", new MirrorProgress.Stop(MirrorProgress.Cause.SOURCE_FAILS, "no answer", -1, false));
+        assertThat(round().delayMs()).isEqualTo(60_000);
     }
 }

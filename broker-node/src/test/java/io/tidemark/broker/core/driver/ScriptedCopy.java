@@ -39,6 +39,7 @@ final class ScriptedCopy implements LocalCluster {
     final List<GroupCommit.Row> committed = new ArrayList<>();
     long nowMs;
     long lost;
+    long silentMs;
     boolean authorizer = true;
     private ClusterImage image = ClusterImage.EMPTY;
 
@@ -118,7 +119,7 @@ final class ScriptedCopy implements LocalCluster {
                 end,
                 -1,
                 0,
-                state.copy().copied() ? new MirrorProgress.Source(end, -1, 0, 0, lost, null) : null,
+                state.copy().copied() ? new MirrorProgress.Source(end, -1, 0, silentMs, lost, null) : null,
                 stops.get(topic));
     }
 
