@@ -293,7 +293,8 @@ class ArchitectureTest {
                 .check(MAIN);
         uses("coordinator.state", with(PARTITIONS)).check(MAIN);
         // The only adapter to Kafka's group coordinator.
-        uses("coordinator.group", with(PARTITIONS, "coordinator.state")).check(MAIN);
+        uses("coordinator.group", with(PARTITIONS, "core.driver", "coordinator.state"))
+                .check(MAIN);
         uses("coordinator.transaction", with(PARTITIONS, "coordinator.state", "net.peer"))
                 .check(MAIN);
         uses("coordinator.share", with(PARTITIONS, "coordinator.state", "coordinator.group", "net", "net.peer"))

@@ -2,13 +2,14 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.admin.TopicConfigs;
 import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.coordinator.group.CommitReceiver;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.core.driver.Driver;
 import io.tidemark.broker.health.mirror.MirrorStatusHandler;
 import io.tidemark.broker.health.mirror.MirrorWatch;
-import io.tidemark.broker.mirror.driver.CommitReceiver;
 import io.tidemark.broker.mirror.driver.Drivers;
 import io.tidemark.broker.mirror.driver.OwnCluster;
+import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.ClusterImage;
@@ -48,7 +49,7 @@ final class DriverWiring implements Part {
                 local,
                 new Driver.Times(
                         SETTINGS_MS, CAUGHT_UP_MS, config.transactions().maxTimeoutMs()));
-        this.commits = new CommitReceiver(groups, broker.image());
+        this.commits = new CommitReceiver(groups, broker.image(), Caller.BROKER::asking);
         this.status = new MirrorStatusHandler(
                 broker.image(),
                 mirrors.survey(),
@@ -60,7 +61,7 @@ final class DriverWiring implements Part {
     public void register(Registry registry) {
         registry.questions()
                 .answer(Drivers.QUESTION, wanted -> CompletableFuture.completedFuture(drivers.tell(wanted)));
-        registry.questions().answer(CommitReceiver.QUESTION, commits::receive);
+        registry.questions().answer(OwnCluster.COMMIT, commits::receive);
         registry.resources().register(MirrorStatus.RESOURCE, status);
         MirrorWatch watch = new MirrorWatch(drivers::statuses);
         registry.health().add(watch);

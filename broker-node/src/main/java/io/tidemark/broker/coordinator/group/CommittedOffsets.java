@@ -150,7 +150,7 @@ public final class CommittedOffsets {
                         Stream.concat(some.stream(), ofQueue(more).stream()).toList());
     }
 
-    public static List<Offset> ofConsumers(OffsetFetchResponseGroup group) {
+    static List<Offset> ofConsumers(OffsetFetchResponseGroup group) {
         Errors.forCode(group.errorCode()).maybeThrow();
         return group.topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
@@ -166,7 +166,7 @@ public final class CommittedOffsets {
     }
 
     /** A row with an error has the offset -1, and so an unknown lag. */
-    public static List<Offset> ofQueue(DescribeShareGroupOffsetsResponseGroup group) {
+    static List<Offset> ofQueue(DescribeShareGroupOffsetsResponseGroup group) {
         Errors.forCode(group.errorCode()).maybeThrow();
         return group.topics().stream()
                 .flatMap(topic -> topic.partitions().stream()

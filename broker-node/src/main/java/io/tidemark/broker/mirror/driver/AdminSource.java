@@ -1,10 +1,10 @@
 package io.tidemark.broker.mirror.driver;
 
-import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.tidemark.broker.core.driver.CallFailed;
 import io.tidemark.broker.core.driver.SourceCluster;
+import io.tidemark.broker.security.login.Logins;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.QuotaEntity;
@@ -85,7 +85,7 @@ final class AdminSource implements SourceCluster, AutoCloseable {
             }
         } catch (Exception e) {
             throw new CallFailed("cannot connect to the source: "
-                    + (e instanceof KafkaException ? Throwables.getRootCause(e) : e).getMessage());
+                    + (e instanceof KafkaException refusal ? Logins.inWords(refusal) : e.getMessage()));
         }
         return await(admin.describeCluster().clusterId(), "cluster id");
     }

@@ -10,6 +10,7 @@ import io.tidemark.broker.core.driver.GroupCommit;
 import io.tidemark.broker.core.driver.GroupCommit.Result;
 import io.tidemark.broker.core.driver.LocalCluster;
 import io.tidemark.broker.mirror.ProgressSurvey;
+import io.tidemark.broker.net.relay.Question;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.net.relay.Reply;
 import io.tidemark.model.MonoTime;
@@ -52,6 +53,10 @@ public record OwnCluster(
         TopicRules topics,
         boolean hasAuthorizer)
         implements LocalCluster {
+    /** Takes offsets to the broker that coordinates their groups. */
+    public static final Question<GroupCommit[], Result[]> COMMIT =
+            new Question<>(-22, GroupCommit[].class, Result[].class);
+
     private static final long CONTROLLERS_MS = 30_000;
     private static final long COORDINATOR_MS = 5_000;
     private static final int COMMITS_PER_QUESTION = 20;
@@ -110,8 +115,8 @@ public record OwnCluster(
         }
         List<Sent> sent = new ArrayList<>();
         byBroker.forEach((broker, all) -> Lists.partition(all, COMMITS_PER_QUESTION)
-                .forEach(some -> sent.add(
-                        new Sent(some, relay.ask(broker, CommitReceiver.QUESTION, some.toArray(GroupCommit[]::new))))));
+                .forEach(some ->
+                        sent.add(new Sent(some, relay.ask(broker, COMMIT, some.toArray(GroupCommit[]::new))))));
         for (Sent one : sent) {
             for (int i = 0; i < one.commits().size(); i++) {
                 results.merge(

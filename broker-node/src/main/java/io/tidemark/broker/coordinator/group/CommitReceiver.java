@@ -1,21 +1,18 @@
-package io.tidemark.broker.mirror.driver;
+package io.tidemark.broker.coordinator.group;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Multimap;
-import io.tidemark.broker.coordinator.group.CommittedOffsets;
-import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.core.driver.GroupCommit;
 import io.tidemark.broker.core.driver.GroupCommit.Outcome;
 import io.tidemark.broker.core.driver.GroupCommit.Result;
 import io.tidemark.broker.core.driver.GroupCommit.Row;
-import io.tidemark.broker.net.Caller;
-import io.tidemark.broker.net.relay.Question;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,11 +32,9 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/** Passes copied offsets from the driver to this broker's group coordinator, as an administrator's commit would (M25). */
-public record CommitReceiver(Groups groups, Supplier<ClusterImage> image) {
-    public static final Question<GroupCommit[], Result[]> QUESTION =
-            new Question<>(-22, GroupCommit[].class, Result[].class);
-
+/** Passes copied offsets from a mirror's driver to this broker's group coordinator, as an administrator's commit would (M25). */
+public record CommitReceiver(
+        Groups groups, Supplier<ClusterImage> image, Function<ApiKeys, AuthorizableRequestContext> self) {
     /** Returns one result for each commit. Does not block. */
     public CompletableFuture<Result[]> receive(GroupCommit[] commits) {
         List<CompletableFuture<Result>> results = Stream.of(commits)
@@ -87,27 +82,26 @@ public record CommitReceiver(Groups groups, Supplier<ClusterImage> image) {
                 });
     }
 
-    private static CompletableFuture<Map<TopicPartition, Long>> committed(GroupCoordinator coordinator, String group) {
+    private CompletableFuture<Map<TopicPartition, Long>> committed(GroupCoordinator coordinator, String group) {
         return coordinator
                 .fetchOffsets(
-                        Caller.BROKER.asking(ApiKeys.OFFSET_FETCH),
+                        self.apply(ApiKeys.OFFSET_FETCH),
                         new OffsetFetchRequestGroup().setGroupId(group).setTopics(null),
                         false)
                 .thenApply(found -> byPartition(CommittedOffsets.ofConsumers(found)));
     }
 
     /** Fails if the group has members, which a switch must know even if no offset changes. */
-    private static CompletableFuture<Map<TopicPartition, Long>> startOffsets(
-            GroupCoordinator coordinator, String group) {
-        AuthorizableRequestContext self = Caller.BROKER.asking(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS);
+    private CompletableFuture<Map<TopicPartition, Long>> startOffsets(GroupCoordinator coordinator, String group) {
+        AuthorizableRequestContext context = self.apply(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS);
         return coordinator
-                .shareGroupDescribe(self, List.of(group))
+                .shareGroupDescribe(context, List.of(group))
                 .thenCompose(described -> {
                     if (!described.get(0).members().isEmpty()) {
                         throw Errors.NON_EMPTY_GROUP.exception();
                     }
                     return coordinator.describeShareGroupAllOffsets(
-                            self,
+                            context,
                             new DescribeShareGroupOffsetsRequestGroup()
                                     .setGroupId(group)
                                     .setTopics(null));
@@ -126,8 +120,7 @@ public record CommitReceiver(Groups groups, Supplier<ClusterImage> image) {
                         Math::max));
     }
 
-    private static CompletableFuture<Void> commit(
-            GroupCoordinator coordinator, String group, Multimap<String, Row> changes) {
+    private CompletableFuture<Void> commit(GroupCoordinator coordinator, String group, Multimap<String, Row> changes) {
         OffsetCommitRequestData request = new OffsetCommitRequestData().setGroupId(group);
         changes.asMap()
                 .forEach((topic, rows) -> request.topics()
@@ -143,13 +136,12 @@ public record CommitReceiver(Groups groups, Supplier<ClusterImage> image) {
                                                 .setCommittedMetadata(row.metadata()))
                                         .toList())));
         return coordinator
-                .commitOffsets(Caller.BROKER.asking(ApiKeys.OFFSET_COMMIT), request, BufferSupplier.NO_CACHING)
+                .commitOffsets(self.apply(ApiKeys.OFFSET_COMMIT), request, BufferSupplier.NO_CACHING)
                 .thenAccept(done ->
                         done.topics().forEach(topic -> topic.partitions().forEach(row -> check(row.errorCode()))));
     }
 
-    private static CompletableFuture<Void> alter(
-            GroupCoordinator coordinator, String group, Multimap<String, Row> changes) {
+    private CompletableFuture<Void> alter(GroupCoordinator coordinator, String group, Multimap<String, Row> changes) {
         AlterShareGroupOffsetsRequestData request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
         changes.asMap()
                 .forEach((topic, rows) -> request.topics()
@@ -161,7 +153,7 @@ public record CommitReceiver(Groups groups, Supplier<ClusterImage> image) {
                                                 .setStartOffset(row.offset()))
                                         .toList())));
         return coordinator
-                .alterShareGroupOffsets(Caller.BROKER.asking(ApiKeys.ALTER_SHARE_GROUP_OFFSETS), group, request)
+                .alterShareGroupOffsets(self.apply(ApiKeys.ALTER_SHARE_GROUP_OFFSETS), group, request)
                 .thenAccept(done -> {
                     check(done.errorCode());
                     done.responses().forEach(topic -> topic.partitions().forEach(row -> check(row.errorCode())));
