@@ -64,8 +64,12 @@ record GroupRemoval(Sources sources) {
                 .toList();
         int size = OffsetBatches.offsetsPerRequest(group.id(), all.stream().map(TopicPartition::topic));
         String deed = "delete all offsets of the group " + group.id();
-        if (all.size() > size
-                && !group.topics().stream().allMatch(topic -> user.couldUse(AclOperation.READ, topic.topic()))) {
+        if (all.size() <= size) {
+            return;
+        }
+        try {
+            group.topics().forEach(topic -> user.need(AclOperation.READ, ResourceType.TOPIC, topic.topic()));
+        } catch (Refusal mayNameAHiddenTopic) {
             throw new Refusal(403, "cannot " + deed + ": a group of this size also needs the right Read on its topics");
         }
         for (List<TopicPartition> step : Iterables.skip(Lists.partition(all, size), 1)) {

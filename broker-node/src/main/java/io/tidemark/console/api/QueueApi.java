@@ -8,11 +8,13 @@ import io.tidemark.console.cluster.Survey;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
+import io.tidemark.model.metadata.TopicState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.ResourceType;
@@ -32,10 +34,11 @@ record QueueApi(Sources sources) {
         if (!group.type().equals("share")) {
             throw new Refusal(404, "the group " + group.id() + " is no share group");
         }
-        Set<String> topics = group.topics().stream()
-                .map(GroupLag.OfTopic::topic)
-                .filter(user::topic)
-                .collect(Collectors.toSet());
+        // The leaders know the held records also while the coordinator cannot tell the group's topics.
+        Stream<String> candidates = group.known()
+                ? group.topics().stream().map(GroupLag.OfTopic::topic)
+                : user.topicsOf(user.image()).stream().map(TopicState::name);
+        Set<String> topics = candidates.filter(user::topic).collect(Collectors.toSet());
         Survey.Result<QueueReport> reports = sources.ask(
                 sources.backend().reachable(), QueueReport.QUESTION, new QueueReport.Wanted(group.id(), topics));
         Map<String, String> settings = new HashMap<>();

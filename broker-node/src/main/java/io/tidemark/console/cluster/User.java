@@ -73,7 +73,7 @@ public final class User implements Sight {
 
     /** True if the user has this right on the topic, so that a page should offer the action. */
     public boolean couldUse(AclOperation operation, String topic) {
-        return rights.has(operation, ResourceType.TOPIC, topic);
+        return has(operation, ResourceType.TOPIC, topic);
     }
 
     /** Like {@link #couldUse}, for any kind of resource. */

@@ -9,7 +9,10 @@ export const Session = createContext();
 
 export function Modal({ label, close, children }) {
   const own = useRef();
-  useLayoutEffect(() => own.current.showModal(), []);
+  useLayoutEffect(() => {
+    own.current.showModal();
+    own.current.querySelector("input, select")?.focus();
+  }, []);
   return h("dialog", { ref: own, "aria-label": label, onClose: close }, children);
 }
 
