@@ -85,6 +85,11 @@ class ConsoleInBrowserTest {
         assertThat((Long) browser.driver.executeScript(
                         "return performance.getEntries().reduce((sum, one) => sum + (one.transferSize ?? 0), 0)"))
                 .as("bytes of the first load")
+                .isBetween(30_000L, 150_000L);
+        assertThat((Long) browser.driver.executeScript(
+                        "return performance.getEntries().filter(one => !one.name.includes('/api/v1/'))"
+                                + ".reduce((sum, one) => sum + (one.transferSize ?? 0), 0)"))
+                .as("bytes of all pages and libraries with their headers, without the cluster's data")
                 .isBetween(30_000L, 100_000L);
         browser.click("Topics")
                 .shows("No topics yet")
