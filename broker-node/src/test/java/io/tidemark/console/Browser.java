@@ -16,6 +16,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -127,8 +128,16 @@ public final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** Takes the page down to its end, or the window if a dialog is open. */
     void picture(String name) throws IOException {
+        save(name, driver.getScreenshotAs(OutputType.BYTES));
+    }
+
+    private static void save(String name, byte[] picture) throws IOException {
+        Files.write(Files.createDirectories(Path.of("target", "console")).resolve(name + ".png"), picture);
+    }
+
+    /** Takes the page down to its end, or the window if a dialog is open. */
+    private byte[] wholePage() {
         Object area = driver.executeScript("""
                 const dialog = document.querySelector('dialog');
                 const height = dialog ? innerHeight : Math.min(3000, document.documentElement.scrollHeight);
@@ -137,17 +146,20 @@ public final class Browser implements AutoCloseable {
         Map<String, Object> taken = driver.executeCdpCommand(
                 "Page.captureScreenshot",
                 Map.of("clip", area, "captureBeyondViewport", true, "optimizeForSpeed", true));
-        Files.write(
-                Files.createDirectories(Path.of("target", "console")).resolve(name + ".png"),
-                Base64.getDecoder().decode((String) taken.get("data")));
+        return Base64.getDecoder().decode((String) taken.get("data"));
     }
 
-    /** Checks that nothing is cut off on a phone or a desktop, and leaves a picture of each; by default in both themes. */
+    /**
+     * Checks that nothing is cut off on a phone or a desktop, and leaves pictures of the whole page in both themes. A
+     * long tour names one theme, and gets the quicker pictures of the window.
+     */
     Browser fits(String name, String... schemes) throws IOException {
         for (String scheme : schemes.length > 0 ? List.of(schemes) : List.of("dark", "light")) {
             for (int width : List.of(390, 1280)) {
                 look(width, scheme);
-                picture(name + "-" + scheme + "-" + width);
+                save(
+                        name + "-" + scheme + "-" + width,
+                        schemes.length > 0 ? driver.getScreenshotAs(OutputType.BYTES) : wholePage());
                 assertThat(
                                 driver.executeScript(
                                         "return [...document.querySelectorAll('html, dialog, .card, .table')]"
